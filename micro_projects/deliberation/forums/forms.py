@@ -1,4 +1,4 @@
-"""Forms of this package: shape only."""
+"""Forms for forums. They validate input format only."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def _choices(table: dict[str, str]) -> list[SelectChoice]:
 
 
 class Call(Form):
-    """What is announced of a forum."""
+    """Form for announcing a forum."""
 
     form = RadioField(
         _l("形式"),
@@ -86,17 +86,17 @@ class Call(Form):
     responsible = SelectField(_l("谁负责反馈"), choices=_choices(rules.RESPONSIBLE))
 
     def when(self) -> datetime:
-        """The instant, in the community's zone."""
+        """Return the entered start time as an aware datetime in the local time zone."""
         when: datetime = self.starts_at.data.replace(tzinfo=ZONE)
         return when
 
     def parts(self) -> list[tuple[str, str]]:
-        """Who does what."""
+        """Return (role, name) for the host, the note-taker and each expert entered."""
         named = [("moderator", self.host.data), ("notes", self.notes.data)]
         return [*named, *(("expert", line) for line in _lines(self.experts.data))]
 
     def invitations(self) -> list[tuple[str, str]]:
-        """Who and why, a line each, parted by a colon."""
+        """Parse the invitee lines, each ``name: reason``, into (name, reason) pairs."""
         split = (line.replace(":", "：", 1).partition("：") for line in _lines(self.invited.data))  # zh only
         return [(who.strip(), why.strip()) for who, _, why in split]
 
@@ -106,7 +106,7 @@ def _lines(text: str | None) -> list[str]:
 
 
 class SignUp(Form):
-    """Taking part."""
+    """Form for signing up for a forum."""
 
     why = StringField(
         _l("您怎样直接受影响"), [at_most(200)], description=_l("比如：就住在施工的那栋楼。由工作人员核实。")
@@ -120,7 +120,7 @@ class SignUp(Form):
 
 
 class NameNumber(Form):
-    """The public number that draws, named before it is known."""
+    """Form for announcing the source and time of the public number that seeds the draw of participants."""
 
     source = StringField(
         _l("公开号码来源"),
@@ -130,13 +130,13 @@ class NameNumber(Form):
     due_at = DateTimeLocalField(_l("公开号码产生时间"), [required()], format=MOMENT)
 
     def when(self) -> datetime:
-        """The instant, in the community's zone."""
+        """Return the entered time as an aware datetime in the local time zone."""
         when: datetime = self.due_at.data.replace(tzinfo=ZONE)
         return when
 
 
 class Note(Form):
-    """A point."""
+    """Form for recording a point raised at a forum."""
 
     text = TextAreaField(
         _l("意见"), [required(), at_most(400), reject_personal_numbers], render_kw={"rows": 3}
@@ -148,6 +148,6 @@ class Note(Form):
 
 
 class Reason(Form):
-    """Why; it is public."""
+    """Form for a single reason that will be published."""
 
     reason = StringField(_l("理由（会公开）"), [required(), at_most(200)])

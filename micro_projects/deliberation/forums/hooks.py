@@ -1,4 +1,4 @@
-"""What forums answer and hear."""
+"""Hook implementations and event listeners for forums."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from micro_projects.web.access import may
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
-    """A forum as others speak of it."""
+    """Return the display title and URL of each forum, keyed by id."""
     query = select(Forum.id, Forum.form, Forum.topic, SubjectRow.code).join(
         SubjectRow, SubjectRow.id == Forum.id
     )
@@ -42,12 +42,12 @@ def describe(ids: Sequence[int]) -> dict[int, Described]:
 
 
 def interested(subject_id: int) -> set[int]:
-    """Nobody has a private interest in a forum as such."""
+    """Return an empty set: nobody has a personal interest in a forum itself."""
     return set()
 
 
 def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
-    """A proposal's page shows the forums about it, and lets those who may call one."""
+    """Render the forums section of a proposal's page; empty if it has none and the user cannot announce one."""
     forums = queries.about(proposal.id)
     calls_one = proposal.state == "deliberating" and may(
         actor, "forum.call", proposal.place_id, proposal.path
@@ -68,7 +68,7 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
 
 
 def lot_wanted() -> ColumnElement[bool]:
-    """While the forum waits for this very lot."""
+    """Build the SQL condition that a random draw is still needed, because its forum is in state ``drawing``."""
     return exists().where(Forum.id == Lot.subject_id, Forum.lot_id == Lot.id, Forum.state == "drawing")
 
 

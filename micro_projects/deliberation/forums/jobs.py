@@ -1,4 +1,4 @@
-"""What the clock does for forums: late feedback is disclosed, silence passes on, what nobody opened or closed ends."""
+"""Scheduled jobs for forums: flag late feedback, replace invitees who do not reply, and end abandoned forums."""
 
 from __future__ import annotations
 
@@ -20,32 +20,32 @@ from micro_projects.kernel.jobs import Due, Job, require_due
 
 
 def owing(now: datetime) -> Iterator[Due]:
-    """Forums whose feedback is late."""
+    """Yield a job for each forum whose feedback is overdue and not yet published as such."""
     for forum in queries.owing(now):
         assert forum.feedback_due_at is not None
         yield Due(str(forum.id), forum.feedback_due_at)
 
 
 def disclose_overdue(due: Due, now: datetime) -> None:
-    """Say so in public, with who holds it."""
+    """Publish that the feedback on the forum named by `due` is overdue, naming the responsible role."""
     forum = db.session.get_one(Forum, int(due.key))
     require_due(forum.state == "held")
     feedback_actions.overdue(CLOCK_ACTOR, forum, now)
 
 
 def forgotten(now: datetime) -> Iterator[Due]:
-    """Forums a day after their time that were not held."""
+    """Yield a job for each forum not concluded a day after its start time."""
     for forum in queries.forgotten(now - rules.FORGOTTEN):
         yield Due(str(forum.id), forum.starts_at + rules.FORGOTTEN)
 
 
 def end(due: Due, now: datetime) -> None:
-    """End one."""
+    """Conclude or cancel the abandoned forum named by `due`."""
     actions.forgotten(CLOCK_ACTOR, db.session.get_one(Forum, int(due.key)), now)
 
 
 def silent(now: datetime) -> Iterator[Due]:
-    """Drawn people who did not answer in time."""
+    """Yield a job for each randomly drawn invitee who did not reply in time."""
     for row in queries.silent(now):
         assert row.reply_until is not None
         yield Due(str(row.id), row.reply_until)
@@ -57,7 +57,7 @@ def _lineup(due: Due) -> draw_actions.Lineup | None:
 
 
 def pass_on(due: Due, now: datetime, ahead: draw_actions.Lineup | None = None) -> None:
-    """Ask the next in order."""
+    """Drop the unresponsive invitee named by `due` and invite the next in draw order."""
     row = db.session.get_one(ForumParticipant, int(due.key))
     require_due(db.session.get_one(Forum, row.forum_id).state == "drawing")
     part_actions.silent(CLOCK_ACTOR, row, now, ahead)

@@ -1,4 +1,4 @@
-"""A forum, who does what at it, who takes part, what was said and what became of it."""
+"""Tables for forums: organisers, participants, draw strata, and the points raised with their feedback."""
 
 from datetime import datetime
 
@@ -13,7 +13,7 @@ from micro_projects.extensions import Base
 
 
 class Forum(IsSubject, HasState, Base):
-    """A 协商会. It decides nothing. Its code is ``FT-LH-2026-T01``, its address ``/forums/<code>``."""
+    """A consultative forum (协商会), with a code such as ``FT-LH-2026-T01`` and the URL ``/forums/<code>``."""
 
     __tablename__ = "forum"
     __table_args__ = (
@@ -27,19 +27,19 @@ class Forum(IsSubject, HasState, Base):
     form: Mapped[str]
     topic: Mapped[str]
     about_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"), index=True)
-    """The proposal it is about, if it is about one."""
+    """The proposal that the forum is about, if any."""
     starts_at: Mapped[datetime]
     venue: Mapped[str]
     online: Mapped[str]
     method: Mapped[str]
-    """How it goes, in words."""
+    """Description of how the forum will be conducted."""
     chosen: Mapped[str]
     """How participants are chosen: a key of `rules.CHOSEN`."""
     places: Mapped[int]
     dimensions: Mapped[str]
-    """What a lot is balanced by: keys of `rules.DIMENSIONS`, space separated; empty without."""
+    """Space-separated keys of `rules.DIMENSIONS` by which a random draw is stratified; may be empty."""
     responsible: Mapped[str]
-    """The role that owes the feedback."""
+    """The role that must give the feedback."""
     feedback_days: Mapped[int]
     called_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     called_at: Mapped[datetime]
@@ -53,7 +53,7 @@ class Forum(IsSubject, HasState, Base):
 
 
 class ForumPart(Base):
-    """Who does what at a forum: moderator, notes, expert … named in public."""
+    """A publicly named organiser of a forum: host, note-taker, expert or speaker."""
 
     __tablename__ = "forum_part"
     __table_args__ = (CheckConstraint("part IN ('moderator','notes','expert','speaker')", name="part"),)
@@ -68,7 +68,7 @@ class ForumPart(Base):
 
 
 class ForumParticipant(HasState, Base):
-    """Somebody who takes part, or is asked to: a person of the roll, or an invited person or organisation by name."""
+    """A participant or invitee of a forum: a resident on the roll, or a person or organisation invited by name."""
 
     __tablename__ = "forum_participant"
     __table_args__ = (
@@ -87,11 +87,11 @@ class ForumParticipant(HasState, Base):
     forum_id: Mapped[int] = mapped_column(ForeignKey("forum.id"), index=True)
     person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     name: Mapped[str] = mapped_column()
-    """Of an invited person or organisation."""
+    """Name of an invited person or organisation; empty for a resident on the roll."""
     why: Mapped[str] = mapped_column()
-    """Why invited, or in which way affected."""
+    """Why they were invited, or how they are affected."""
     code: Mapped[str]
-    """The code under which they were drawn; empty when not by lot."""
+    """Their code in the random draw; empty if they were not drawn."""
     at: Mapped[datetime]
     reply_until: Mapped[datetime | None]
     came_at: Mapped[datetime | None]
@@ -105,20 +105,20 @@ class ForumParticipant(HasState, Base):
 
 
 class ForumCell(Base):
-    """A cell and codes of the lot that stand in it, after merging, as it was disclosed."""
+    """One published stratum of a forum's draw, after merging, with the codes in it."""
 
     __tablename__ = "forum_cell"
 
     forum_id: Mapped[int] = mapped_column(ForeignKey("forum.id"), primary_key=True)
     code: Mapped[str] = mapped_column(primary_key=True)
     cell: Mapped[str]
-    """Categories in the order of the forum's dimensions, separated by a bar."""
+    """Categories in the order of the forum's dimensions, separated by ``|``."""
     others: Mapped[str] = mapped_column(server_default="")
-    """More codes of the same cell, separated by spaces."""
+    """The stratum's remaining codes, separated by spaces."""
 
 
 class ForumPoint(Base):
-    """A point somebody made (意见), and what became of it."""
+    """A point (意见) raised at a forum, with the feedback on it."""
 
     __tablename__ = "forum_point"
     __table_args__ = (
@@ -133,9 +133,9 @@ class ForumPoint(Base):
     number: Mapped[int]
     text: Mapped[str] = mapped_column()
     voice: Mapped[str]
-    """Whose point it is: a key of `rules.VOICES`."""
+    """The kind of speaker: a key of `rules.VOICES`."""
     name: Mapped[str] = mapped_column()
-    """Only when they wish to be named."""
+    """The speaker's name, only if they wish to be named."""
     at: Mapped[datetime]
     entered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     outcome: Mapped[str | None]
@@ -182,7 +182,7 @@ add_check_trigger(
         "OR NEW.forum_id <> OLD.forum_id OR OLD.outcome IS NOT NULL"
     ),
 )
-# A point is made while the forum runs; feedback is whole before a forum is answered.
+# Points can be added only while the forum is open, and all need feedback before it counts as answered.
 add_check_trigger(
     "forum_point_open",
     "forum_point",
@@ -199,7 +199,7 @@ add_check_trigger(
         "AND p.outcome IS NULL)"
     ),
 )
-# Never more take part than there are places, where people sign up or are drawn.
+# Participants must not exceed the places, except at forums by invitation.
 add_check_trigger(
     "forum_places",
     "forum_participant",

@@ -1,4 +1,4 @@
-"""What forums write to people."""
+"""Notification texts sent by forums."""
 
 from micro_projects.kernel.refusal import N_
 

@@ -1,4 +1,4 @@
-"""Who takes part: signing up, confirming who is affected, answering a draw, leaving, and being there."""
+"""Commands for forum participation: sign up, confirm, reply to an invitation, leave and check in."""
 
 from __future__ import annotations
 
@@ -17,7 +17,11 @@ from micro_projects.web.i18n.messages import build_message
 
 
 def sign_up(by: Actor, forum: Forum, why: str, now: datetime, *, entry_code: str = "") -> ForumParticipant:
-    """Take a place (`open`), or say in which way one is affected (`affected`); `entry_code` at a worker's counter."""
+    """Sign a resident up for a forum and return the participant row.
+
+    An ``open`` forum grants the place at once; an ``affected`` one needs `why` and staff confirmation. A community
+    worker passes the resident's roll code as `entry_code`.
+    """
     permit(by, "forum.sign_up", forum.place_id, forum.path)
     require(forum.chosen in ("open", "affected"), refusals.NOT_BY_SIGN_UP)
     require(forum.state in ("called", "open"), refusals.CLOSED)
@@ -36,7 +40,7 @@ def sign_up(by: Actor, forum: Forum, why: str, now: datetime, *, entry_code: str
 
 
 def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: datetime) -> None:
-    """Whether somebody who signed up is directly affected: ``take`` or ``decline``; they are told."""
+    """Accept (``take``) or reject (``decline``) a sign-up from someone who says they are affected, and notify them."""
     permit(by, "forum.confirm", forum.place_id, forum.path)
     require(forum.chosen == "affected" and forum.state in ("called", "open"), refusals.CLOSED)
     require(choice in ("take", "decline"), refusals.UNKNOWN)
@@ -47,7 +51,7 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
 
 
 def lineup_for(by: Actor, forum: Forum) -> draw_actions.Lineup | None:
-    """`ahead` for `reply`: read only while places are filled again, and for somebody who can give one up."""
+    """Preload the draw's lineup to pass to `reply` as `ahead`; None unless `by` could trigger a replacement."""
     if forum.state != "drawing":
         return None
     can = by.holds(frozenset({"worker"}), forum.path) or queries.of_person(forum.id, by.id) is not None
@@ -64,9 +68,11 @@ def reply(
     participant_id: int = 0,
     ahead: draw_actions.Lineup | None = None,
 ) -> None:
-    """Somebody drawn says yes or no; any participant may leave. Who is gone is replaced in the lot's order.
+    """Accept (``take``) or ``decline`` a drawn invitation, or leave a forum. A drawn place is refilled in draw
+    order.
 
-    Leaving needs no place on the roll: a worker may name whose row it is instead.
+    A community worker acts for a resident by `entry_code`, or by `participant_id` to withdraw one who has left the
+    roll.
     """
     permit(by, "forum.reply", forum.place_id, forum.path)
     require(forum.state in queries.COMING, refusals.CLOSED)
@@ -90,7 +96,7 @@ def reply(
 
 
 def silent(by: Actor, row: ForumParticipant, now: datetime, ahead: draw_actions.Lineup | None = None) -> None:
-    """The clock: somebody drawn did not answer in time; the next is asked."""
+    """Drop a drawn invitee who did not reply in time and invite the next; run by the scheduler."""
     forum = db.session.get_one(Forum, row.forum_id)
     permit(by, "forum.silent", forum.place_id, forum.path)
     journal.apply_transition(row, rules.PARTICIPANT, "pass", by=by, at=now, forum=forum.code)
@@ -98,7 +104,7 @@ def silent(by: Actor, row: ForumParticipant, now: datetime, ahead: draw_actions.
 
 
 def check_in(by: Actor, forum: Forum, row: ForumParticipant, now: datetime) -> None:
-    """Somebody is here, seen at the door. Who was drawn and comes has said yes by coming."""
+    """Record a participant's arrival at an open forum. For a drawn invitee, arriving counts as accepting."""
     permit(by, "forum.check_in", forum.place_id, forum.path)
     require(forum.state == "open", refusals.NOT_OPEN)
     require(row.state != "out", refusals.NOT_TAKING_PART)
@@ -120,7 +126,9 @@ def _who_leaves(by: Actor, forum: Forum, participant_id: int) -> int:
 
 
 def _who(by: Actor, forum: Forum, entry_code: str) -> int:
-    """Oneself, on the roll; or whom a worker has before them."""
+    """Return the participant's person id: `by`, who must be on the roll, or the resident a worker names by
+    `entry_code`.
+    """
     if entry_code:
         require(by.holds(frozenset({"worker"}), forum.path), refusals.NOT_MINE)
         return people.listed(entry_code.strip(), forum.place_id).entry.person_id

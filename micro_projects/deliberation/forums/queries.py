@@ -1,4 +1,4 @@
-"""Reading forums: every list with a fixed number of statements."""
+"""Queries on forums. Each list takes a fixed number of SQL statements."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ COMING = ("called", "drawing", "open")
 
 @unpacks_until("about_title")
 class Page(NamedTuple):
-    """A forum with its place, the proposal it is about and its lot."""
+    """A forum with its community, random draw and the proposal it is about."""
 
     forum: Forum
     place: Place
@@ -43,11 +43,11 @@ class Page(NamedTuple):
     about_code: str | None
     about_title: str | None
     cancelled_reason: str = ""
-    """Not once it is withheld from the log."""
+    """The cancellation reason, masked if it has been redacted from the public log."""
 
 
 def page(code: str) -> Page:
-    """The forum of that code with what its page shows: one statement; refused (404) when there is none."""
+    """Return the forum with this code and the related data for its page. Raises `Refused` (404) if there is none."""
     subject = get_alias(SubjectRow, "subject")
     why = redact_column(Forum.cancelled_reason, Forum.KIND, Forum.id, "forum.cancelled", "said")
     query = (
@@ -62,7 +62,7 @@ def page(code: str) -> Page:
 
 
 def forum(code: str) -> Forum:
-    """The forum of that code; refused (404) when there is none."""
+    """Return the forum with this code. Raises `Refused` (404) if there is none."""
     query = _joined(select(Forum)).where(SubjectRow.kind == Forum.KIND, SubjectRow.code == code)
     one: Forum = require_found(db.session.scalar(query), NO_FORUM)
     return one
@@ -73,7 +73,10 @@ def _joined(query: Any) -> Any:
 
 
 def of_place(place_id: int, before: int, limit: int) -> Sequence[Forum]:
-    """A community's forums, newest first, before an id (0: from the newest)."""
+    """Return up to `limit` of a community's forums, newest first.
+
+    `before` is a cursor id, or 0 for the first page.
+    """
     query = _joined(select(Forum)).where(SubjectRow.place_id == place_id)
     if before:
         query = query.where(Forum.id < before)
@@ -82,7 +85,7 @@ def of_place(place_id: int, before: int, limit: int) -> Sequence[Forum]:
 
 
 def coming(path: str) -> Sequence[Forum]:
-    """Forums to come or running below a path, soonest first: one statement."""
+    """Return the upcoming and running forums in or below an area path, soonest first."""
     return db.session.scalars(*_coming(path)).all()
 
 
@@ -94,7 +97,7 @@ def _coming(path: str) -> Select[Forum]:
 
 
 def about(subject_id: int) -> Sequence[Forum]:
-    """Forums about a proposal, oldest first."""
+    """Return the forums about a proposal, oldest first."""
     return db.session.scalars(*_about(subject_id)).all()
 
 
@@ -105,9 +108,10 @@ def _about(subject_id: int) -> Select[Forum]:
 
 
 def hearing_held(proposal_id: int, since: datetime | None = None) -> str | None:
-    """The code of a hearing about a proposal whose feedback is disclosed, and that began after `since`.
+    """Return the code of the latest hearing on a proposal that began after `since` and has published feedback, or
+    None.
 
-    One to which nobody came and at which nothing was said has heard nobody, and is none.
+    A hearing with neither attendees nor points does not count.
     """
     came = exists().where(ForumParticipant.forum_id == Forum.id, ForumParticipant.came_at.is_not(None))
     query = (
@@ -122,7 +126,7 @@ def hearing_held(proposal_id: int, since: datetime | None = None) -> str | None:
 
 
 def next_number(code: str, year: int) -> int:
-    """The number of a community's next forum in a year, from 1."""
+    """Return the sequence number, from 1, for the next forum in a year of the community with this code."""
     query = select(func.count()).where(
         SubjectRow.kind == Forum.KIND, SubjectRow.code.startswith(f"{code}-{year}-T", autoescape=True)
     )
@@ -130,7 +134,7 @@ def next_number(code: str, year: int) -> int:
 
 
 def proposal_of(place_id: int, code: str) -> Proposal | None:
-    """A submitted proposal of the community by its code."""
+    """Return the community's submitted proposal with this code, or None."""
     query = (
         select(Proposal)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -140,13 +144,13 @@ def proposal_of(place_id: int, code: str) -> Proposal | None:
 
 
 def parts(forum_id: int) -> Sequence[ForumPart]:
-    """Who does what."""
+    """Return a forum's organisers (host, note-taker, experts) in the order entered."""
     query = select(ForumPart).where(ForumPart.forum_id == forum_id)
     return db.session.scalars(query.order_by(ForumPart.id)).all()
 
 
 class Participant(NamedTuple):
-    """One participant; `public` is how the roll shows them, `entry` their code there."""
+    """A forum participant, with their public name (`public`) and roll code (`entry`)."""
 
     row: ForumParticipant
     public: str
@@ -154,33 +158,33 @@ class Participant(NamedTuple):
 
     @property
     def shown(self) -> str:
-        """The name of who was invited, or the public name."""
+        """The display name: the invited name if there is one, otherwise the public name."""
         return self.row.name or self.public
 
 
 class Numbered(NamedTuple):
-    """A participant as the lists tell them apart."""
+    """A forum participant, with the household and list number that distinguish people of the same name."""
 
     row: ForumParticipant
     public: str
     entry: str
     household: str
     number: int
-    """In the list, from 1; it stays when others leave."""
+    """Position in the list, from 1. It does not change when others leave."""
 
     @property
     def shown(self) -> str:
-        """The name of who was invited, or the public name."""
+        """The display name: the invited name if there is one, otherwise the public name."""
         return self.row.name or self.public
 
 
 def participants(forum_id: int) -> list[Participant]:
-    """Everybody asked or taking part, in order, also who is out: one statement."""
+    """Return all of a forum's participants and invitees in order, including those who dropped out."""
     return [Participant(p.row, p.public, p.entry) for p in numbered(forum_id)]
 
 
 def numbered(forum_id: int) -> list[Numbered]:
-    """The same, each with household and number."""
+    """Return all of a forum's participants, including those who dropped out, each with household and list number."""
     place = select(SubjectRow.place_id).where(SubjectRow.id == forum_id).scalar_subquery()
     listed = (RollEntry.place_id == place) & RollEntry.removed_at.is_(None)
     query = (
@@ -200,7 +204,7 @@ def numbered(forum_id: int) -> list[Numbered]:
 
 
 class Asked(NamedTuple):
-    """Of a participant, what a draw goes by."""
+    """The fields of a participant that the random draw needs."""
 
     person_id: int | None
     code: str
@@ -208,7 +212,10 @@ class Asked(NamedTuple):
 
 
 def asked(forum_id: int) -> list[Asked]:
-    """Those of `numbered` in the same order, without asking what of their words is withheld: for within an act."""
+    """Return the person id, draw code and state of each participant, in list order.
+
+    Cheaper than `numbered` because it skips the redaction lookups, so it suits write transactions.
+    """
     return [Asked(*row) for row in db.session.execute(*_asked(forum_id))]
 
 
@@ -219,12 +226,12 @@ def _asked(forum_id: int) -> Select[int | None, str, str]:
 
 
 def came(rows: Iterable[Participant | Numbered]) -> int:
-    """How many were there: who gave up their place and took another came once."""
+    """Count the distinct participants who checked in; a person with several rows counts once."""
     return len({one.row.person_id or -one.row.id for one in rows if one.row.came_at is not None})
 
 
 def participant(forum_id: int, participant_id: int) -> ForumParticipant | None:
-    """One of a forum's."""
+    """Return the forum's participant row with this id, or None."""
     query = select(ForumParticipant).where(
         ForumParticipant.forum_id == forum_id, ForumParticipant.id == participant_id
     )
@@ -232,7 +239,7 @@ def participant(forum_id: int, participant_id: int) -> ForumParticipant | None:
 
 
 def of_person(forum_id: int, person_id: int) -> ForumParticipant | None:
-    """The newest row of somebody who is not out."""
+    """Return a person's current participant row in a forum, or None if they have none or dropped out."""
     query = select(ForumParticipant).where(
         ForumParticipant.forum_id == forum_id,
         ForumParticipant.person_id == person_id,
@@ -242,7 +249,7 @@ def of_person(forum_id: int, person_id: int) -> ForumParticipant | None:
 
 
 def taking_part(forum_id: int) -> int:
-    """How many take part."""
+    """Count a forum's confirmed participants."""
     query = select(func.count()).where(
         ForumParticipant.forum_id == forum_id, ForumParticipant.state == "taking_part"
     )
@@ -250,13 +257,13 @@ def taking_part(forum_id: int) -> int:
 
 
 def points(forum_id: int) -> Sequence[ForumPoint]:
-    """What was said, in order."""
+    """Return the points raised at a forum, in order."""
     query = select(ForumPoint).where(ForumPoint.forum_id == forum_id)
     return db.session.scalars(query.order_by(ForumPoint.number)).all()
 
 
 class Listed(NamedTuple):
-    """Somebody on the roll as a draw needs them."""
+    """A resident on the roll, with the attributes by which a draw is stratified."""
 
     person_id: int
     grid: str | None
@@ -265,7 +272,7 @@ class Listed(NamedTuple):
 
 
 def population(place_id: int) -> list[Listed]:
-    """The roll of a community, in force: one statement."""
+    """Return everyone currently on a community's roll, with their grid, age band and sex."""
     query = (
         select(RollEntry.person_id, Place.code, RollEntry.age_band, RollEntry.sex)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
@@ -275,7 +282,7 @@ def population(place_id: int) -> list[Listed]:
 
 
 def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
-    """Each code's cell, as disclosed."""
+    """Return the published stratum of each code in a forum's random draw."""
     found: dict[str, tuple[str, ...]] = {}
     for row in db.session.scalars(select(ForumCell).where(ForumCell.forum_id == forum_id)):
         found |= dict.fromkeys([row.code, *row.others.split()], tuple(row.cell.split("|")))
@@ -283,30 +290,30 @@ def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
 
 
 def lot_codes(lot_id: int) -> Sequence[str]:
-    """A drawn lot's codes, first drawn first."""
+    """Return a completed random draw's codes in the order drawn."""
     query = select(LotPlace.code).where(LotPlace.lot_id == lot_id).order_by(LotPlace.rank)
     return db.session.connection().scalars(query).all()
 
 
 def drawn_as(lot_id: int, code: str) -> int:
-    """Whose a code of a lot is."""
+    """Return the id of the person who has this code in a random draw."""
     return db.session.get_one(LotPlace, (lot_id, code)).member_id
 
 
 def lot_order(lot_id: int) -> list[tuple[str, int]]:
-    """A drawn lot's codes with whose they are, first drawn first."""
+    """Return a completed random draw's (code, person id) pairs in the order drawn."""
     query = select(LotPlace.code, LotPlace.member_id).where(LotPlace.lot_id == lot_id)
     return [(row[0], row[1]) for row in db.session.connection().execute(query.order_by(LotPlace.rank))]
 
 
 def my_code(lot_id: int, person_id: int) -> str | None:
-    """Under which code somebody stands in a lot."""
+    """Return a person's code in a random draw, whether or not it has run yet, or None."""
     query = select(LotPlace.code).where(LotPlace.lot_id == lot_id, LotPlace.member_id == person_id)
     return db.session.scalar(query) or waiting_code(lot_id, person_id)
 
 
 def owing(now: datetime) -> Sequence[Forum]:
-    """Forums whose feedback is late and not yet disclosed as late."""
+    """Return the forums whose feedback is overdue and not yet published as such."""
     query = _joined(select(Forum)).where(
         Forum.state == "held", Forum.feedback_due_at <= now, Forum.overdue_at.is_(None)
     )
@@ -315,14 +322,14 @@ def owing(now: datetime) -> Sequence[Forum]:
 
 
 def forgotten(before: datetime) -> Sequence[Forum]:
-    """Forums whose time was before an instant and that were not held."""
+    """Return the forums due to start at or before `before` that have been neither concluded nor cancelled."""
     query = _joined(select(Forum)).where(Forum.state.in_(COMING), Forum.starts_at <= before)
     rows: Sequence[Forum] = db.session.scalars(query.order_by(Forum.id)).all()
     return rows
 
 
 def silent(now: datetime) -> Sequence[ForumParticipant]:
-    """Who was drawn and did not answer in time; from the hour on it is at the door who comes."""
+    """Return the drawn invitees whose reply deadline has passed, for forums that have not yet started."""
     query = (
         select(ForumParticipant)
         .join(Forum, Forum.id == ForumParticipant.forum_id)

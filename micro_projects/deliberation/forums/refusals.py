@@ -1,4 +1,4 @@
-"""What a forum refuses, in words."""
+"""Error messages for forums."""
 
 from micro_projects.kernel.refusal import N_, Refusal
 

@@ -1,4 +1,4 @@
-"""协商会: transition tables, what is refused, how a forum's words are called. Pure (neighbourhood item 5)."""
+"""Pure rules for forums (协商会): state machines, labels and deadlines."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 RUN = "moderator worker officer"
-"""Who calls and runs a forum."""
+"""Roles that announce and run a forum."""
 
 FORUM = Machine(
     "forum",
@@ -60,27 +60,27 @@ WHAT = {
     "consultation": N_("就一个方案逐条征求意见。"),
     "open_space": N_("议题由到场的人自己提、自己分组谈。"),
 }
-"""What each form is, in a sentence."""
+"""One-sentence description of each form of forum."""
 CHOSEN = {
     "open": N_("公开报名，先报先得"),
     "invited": N_("邀请，名单和理由公开"),
     "lot": N_("在名册居民中公开抽签"),
     "affected": N_("直接受影响的居民报名，由工作人员核实"),
 }
-"""How participants are chosen."""
+"""Ways of choosing participants, with labels."""
 PARTS = {
     "moderator": N_("主持"),
     "notes": N_("记录"),
     "expert": N_("专业人员"),
     "speaker": N_("说明情况"),
 }
-"""What somebody does at a forum."""
+"""Organiser roles at a forum, with labels."""
 RESPONSIBLE = {
     "committee": N_("社区党委、居委会"),
     "officer": N_("街道专员"),
     "worker": N_("社区工作者"),
 }
-"""Which role owes the feedback."""
+"""Roles that can be responsible for the feedback, with labels."""
 VOICES = {
     "resident": N_("居民"),
     "affected": N_("直接受影响的居民"),
@@ -88,7 +88,7 @@ VOICES = {
     "expert": N_("专业人员"),
     "official": N_("工作人员"),
 }
-"""Whose point it is, in public; a name only when somebody wishes it."""
+"""Kinds of speaker to which a point is publicly attributed, with labels."""
 OUTCOMES = {"taken_up": N_("采纳"), "partly": N_("部分采纳"), "not": N_("没有采纳")}
 AGES = {
     "18_34": N_("18至34岁"),
@@ -103,26 +103,30 @@ MERGED = {"other": N_("其他（合并小格）"), "unknown": N_("名册没有�
 BEGIN_EARLY = timedelta(hours=2)
 FORGOTTEN = timedelta(hours=24)
 REPLY = timedelta(days=3)
-"""How long somebody drawn has to say yes; before the forum at the latest."""
+"""Time allowed for replying to a drawn invitation, ending at the forum's start at the latest."""
 MOST_PLACES = 200
 
 
 def called_in_time(now: datetime, starts_at: datetime, days: int) -> bool:
-    """Whether at least `days` whole days lie between the call and the forum."""
+    """Return whether a forum gets at least `days` full 24-hour days of notice."""
     return starts_at - now >= timedelta(days=days)
 
 
 def may_open(now: datetime, starts_at: datetime) -> bool:
-    """From two hours before."""
+    """Return whether a forum may be opened, which is from two hours before its start time."""
     return now >= starts_at - BEGIN_EARLY
 
 
 def reply_until(now: datetime, starts_at: datetime) -> datetime:
-    """Three days, and never later than the forum; from its hour on, no time at all."""
+    """Return the deadline for replying to an invitation: in three days or at the forum's start, but never in the
+    past.
+    """
     return max(now, min(now + REPLY, starts_at))
 
 
 def standing(state: str, forum_state: str) -> str:
-    """What a participant's state is called: once the forum is over nothing waits to be confirmed."""
+    """Return the label (a message id) for a participant's state; "not confirmed" if still pending once the forum is
+    over.
+    """
     over = forum_state in ("held", "answered", "cancelled")
     return N_("没有确认") if over and state == "asked" else PARTICIPANT_STATES[state]

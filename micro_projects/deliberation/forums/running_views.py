@@ -1,4 +1,4 @@
-"""Running a forum: the draw, the door, what is said, its end, and the feedback."""
+"""Pages for staff who run a forum: the draw, check-in, recording points, concluding and feedback."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from micro_projects.web.transactions import begin_create, begin_write
 @bp.get("/forums/<code>/run")
 @allow("forum.open")
 def run(code: str) -> Any:
-    """Everything one does to run it, on one page."""
+    """Show the staff page for running a forum."""
     return _run(code)
 
 
@@ -69,7 +69,7 @@ def _back(code: str) -> Any:
 @bp.post("/forums/<code>/draw")
 @allow("forum.prepare_draw")
 def prepare_draw(code: str) -> Any:
-    """Disclose cells and quotas, and name the number."""
+    """Set up a forum's random draw, publishing its strata, quotas and the source of the public number."""
     form, ahead = NameNumber(), draw_actions.frozen(queries.forum(code))
     return handle_form(
         form,
@@ -84,7 +84,7 @@ def prepare_draw(code: str) -> Any:
 @bp.post("/forums/<code>/open")
 @allow("forum.open")
 def open_forum(code: str) -> Any:
-    """It begins."""
+    """Open a forum."""
     with begin_write() as at:
         actions.open_forum(get_actor(), queries.forum(code), at)
     return _back(code)
@@ -93,7 +93,7 @@ def open_forum(code: str) -> Any:
 @bp.post("/forums/<code>/participants/<int:number>/confirm")
 @allow("forum.confirm")
 def confirm(code: str, number: int) -> Any:
-    """Whether somebody is directly affected."""
+    """Accept or reject the sign-up of a resident who says they are directly affected."""
     with begin_write() as at:
         forum, row = _row(code, number)
         part_actions.confirm(get_actor(), forum, row, request.form.get("choice", ""), at)
@@ -103,7 +103,7 @@ def confirm(code: str, number: int) -> Any:
 @bp.post("/forums/<code>/participants/<int:number>/here")
 @allow("forum.check_in")
 def check_in(code: str, number: int) -> Any:
-    """Somebody is here."""
+    """Record a participant's arrival at a forum."""
     with begin_write() as at:
         forum, row = _row(code, number)
         part_actions.check_in(get_actor(), forum, row, at)
@@ -118,7 +118,7 @@ def _row(code: str, number: int) -> tuple[Forum, ForumParticipant]:
 @bp.post("/forums/<code>/points")
 @allow("forum.note")
 def note(code: str) -> Any:
-    """Write down a point."""
+    """Record a point raised at a forum."""
     form = Note()
     return handle_form(
         form,
@@ -134,7 +134,7 @@ def note(code: str) -> Any:
 @bp.post("/forums/<code>/hold")
 @allow("forum.hold")
 def hold(code: str) -> Any:
-    """It is over; what was said is published."""
+    """Conclude a forum and publish the points raised."""
     with publish() as at:
         actions.hold(get_actor(), queries.forum(code), at)
     return redirect(url_for("forums.forum", code=code), 303)
@@ -143,7 +143,7 @@ def hold(code: str) -> Any:
 @bp.post("/forums/<code>/cancel")
 @allow("forum.cancel")
 def cancel(code: str) -> Any:
-    """Call it off."""
+    """Cancel a forum with the submitted reason."""
     form = Reason()
     return handle_form(
         form,
@@ -157,7 +157,7 @@ def cancel(code: str) -> Any:
 @bp.get("/forums/<code>/feedback")
 @allow("forum.feedback")
 def feedback(code: str) -> Any:
-    """Every point, to be answered."""
+    """Show the form for giving feedback on each of a forum's points."""
     return _feedback(code)
 
 
@@ -179,7 +179,7 @@ def _feedback(code: str, extra: list[str] | None = None) -> str:
 @bp.post("/forums/<code>/feedback")
 @allow("forum.feedback")
 def feedback_post(code: str) -> Any:
-    """Publish what became of every point."""
+    """Publish the submitted outcome and reason for each of a forum's points."""
     typed = request.form
     numbers = [parse_integer(k.removeprefix("why-")) for k in typed if k.startswith("why-")]
     answers = {
@@ -199,7 +199,7 @@ def feedback_post(code: str) -> Any:
 @bp.get("/forums/<code>/sign-in-sheet.pdf")
 @allow("forum.check_in")
 def sign_in_sheet(code: str) -> Any:
-    """The sheet for the door."""
+    """Return a forum's sign-in sheet as a PDF."""
     one = queries.page(code)
     require(may(get_actor(), "forum.check_in", one.place.id, one.place.path), NOT_ALLOWED)
     return documents.send_pdf(lambda: _sheet(code), f"{code}-sign-in")

@@ -1,4 +1,4 @@
-"""Names and people's own words in a forum's entries, each a part of its own."""
+"""Build facts for forums' log entries, marking each name and user text so that it can be redacted separately."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_use
 
 
 def called(hosts: Iterable[tuple[str, str]], invited: Iterable[tuple[str, str]]) -> dict[str, Any]:
-    """Of the call: (part, name) and (who, why)."""
+    """Return the log facts for a forum's organisers, as (role, name), and invitees, as (name, reason)."""
     return {
         "hosts": [{"name": mark_person_name(name), "part": part} for part, name in hosts],
         "invited": [{"reason": mark_user_text(why), "guest": mark_person_name(who)} for who, why in invited],
@@ -18,7 +18,7 @@ def called(hosts: Iterable[tuple[str, str]], invited: Iterable[tuple[str, str]])
 
 
 def made(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
-    """The points, when it was held."""
+    """Return the log facts for the points raised at a forum."""
     return [
         {
             "name": mark_person_name(p.name),
@@ -31,7 +31,7 @@ def made(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
 
 
 def answered(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
-    """The points with their feedback; one that is withheld keeps its part, without its words."""
+    """Return the log facts for a forum's points with their feedback. A point redacted earlier stays masked."""
     return [
         {
             "reason": mark_user_text(p.why),

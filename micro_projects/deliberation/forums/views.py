@@ -1,4 +1,4 @@
-"""Public pages of forums, calling one and taking part. What runs one is in running_views."""
+"""Pages for viewing, announcing and joining forums. Staff pages are in `running_views`."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/forums")
 @allow("forum.read")
 def forums(place: str) -> Any:
-    """A community's forums."""
+    """Show a community's forums, newest first."""
     community = places.community(place)
     rows = queries.of_place(community.id, after_id(), SIZE + 1)
     return render_template(
@@ -42,7 +42,7 @@ def forums(place: str) -> Any:
 @bp.get("/c/<place>/forums/new")
 @allow("forum.call")
 def call(place: str) -> Any:
-    """The form that calls one."""
+    """Show the form for announcing a forum."""
     return _call(_own(place), Call(about=request.args.get("about", "")[:40]))
 
 
@@ -66,7 +66,7 @@ def _call(community: Place, form: Call, extra: list[str] | None = None) -> str:
 @bp.post("/c/<place>/forums/new")
 @allow("forum.call")
 def call_post(place: str) -> Any:
-    """Call it."""
+    """Announce a forum from the submitted form and redirect to it."""
     community, form = _own(place), Call()
     return handle_form(
         form,
@@ -98,12 +98,12 @@ def _plan(form: Call) -> actions.Plan:
 @bp.get("/forums/<code>")
 @allow("forum.read")
 def forum(code: str) -> Any:
-    """One forum: about what, when, how to take part, what was said, what became of it."""
+    """Show a forum: its topic, how to take part, the points raised and the feedback."""
     return forum_page(code, SignUp())
 
 
 def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
-    """The page, with the form somebody is filling in."""
+    """Render a forum's public page with the sign-up `form` and its error messages `extra`."""
     one = queries.page(code)
     own, place, who = one.forum, one.place, get_actor_or_none()
     rows = queries.numbered(own.id)
@@ -143,7 +143,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
 @bp.post("/forums/<code>/sign-up")
 @allow("forum.sign_up")
 def sign_up(code: str) -> Any:
-    """Take part."""
+    """Sign the current user, or a resident assisted by a community worker, up for a forum."""
     form = SignUp()
     return handle_form(
         form,
@@ -158,7 +158,7 @@ def sign_up(code: str) -> Any:
 @bp.post("/forums/<code>/reply")
 @allow("forum.reply")
 def reply(code: str) -> Any:
-    """Say yes or no to a draw, or leave; a worker who notes it for somebody stays with the list."""
+    """Accept or decline an invitation, or leave a forum. An assisting community worker returns to the staff page."""
     choice, entry = request.form.get("choice", ""), request.form.get("entry", "")[:40]
     whose = parse_integer(request.form.get("participant", "")) or 0
     ahead = part_actions.lineup_for(get_actor(), queries.forum(code)) if choice == "decline" else None

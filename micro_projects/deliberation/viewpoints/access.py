@@ -1,4 +1,4 @@
-"""Who may do what in conversations and with arguments (neighbourhood 5)."""
+"""Permissions for viewpoint surveys (conversations) and arguments."""
 
 from micro_projects.web.access import ANYONE, THE_CLOCK, on_roll_or, role
 

@@ -1,4 +1,4 @@
-"""Conversations: opened by the convener or a worker, answered and added to by residents (neighbourhood 5)."""
+"""Commands to open a viewpoint survey (conversation), add statements to it and answer them."""
 
 from __future__ import annotations
 
@@ -40,7 +40,10 @@ def open_conversation(
     *,
     proposal: Proposal | None = None,
 ) -> Conversation:
-    """Put a question to a community, with the statements it begins with; nothing of it changes afterwards."""
+    """Create and return a viewpoint survey on `question`, with the initial statements `seeds`.
+
+    `period` is (opens at, closes at). The question and period cannot be changed afterwards.
+    """
     permit(by, "conversation.open", place.id, place.path)
     question, about = clean_line(question), clean_paragraphs(about)
     require(question, rules.EMPTY)
@@ -79,7 +82,11 @@ def open_conversation(
 def say(
     by: Actor, conversation: Conversation, words: str, now: datetime, *, entry: RollEntry | None = None
 ) -> Statement:
-    """Add a statement of one's own; it stays as said, and others answer it as any other."""
+    """Add a resident's statement to an open survey and return it. Statements cannot be edited.
+
+    A community worker passes the resident's roll `entry`. Raises `Refused` for a duplicate or over the per-person
+    limit.
+    """
     permit(by, "conversation.say", conversation.place_id, conversation.path)
     _require_open(conversation, now)
     speaker = _speaker(by, conversation, entry)
@@ -125,7 +132,11 @@ def _add(
 
 
 def answer(by: Actor, conversation: Conversation, number: int, answer: str, now: datetime) -> None:
-    """Agree, disagree or pass; may be changed until closing. Only that one takes part is journalled, once."""
+    """Record `by`'s answer (``agree``, ``disagree`` or ``pass``) to statement `number`; it can change until
+    closing.
+
+    The audit trail records only that the person took part, and only once.
+    """
     permit(by, "conversation.answer", conversation.place_id, conversation.path)
     entry_id = by.roll_entry(conversation.place_id)
     require(entry_id is not None, rules.NOT_LISTED)
@@ -136,7 +147,7 @@ def answer(by: Actor, conversation: Conversation, number: int, answer: str, now:
 def answer_for(
     by: Actor, conversation: Conversation, entry: RollEntry, answers: Mapping[int, str], now: datetime
 ) -> None:
-    """A worker enters what a resident says at the counter; what is left out stays as it was."""
+    """Record a resident's answers, keyed by statement number, as a community worker. Other answers are unchanged."""
     permit(by, "conversation.answer_for", conversation.place_id, conversation.path)
     require(entry.place_id == conversation.place_id and entry.removed_at is None, rules.NOT_LISTED)
     require(answers, rules.NO_ANSWERS)
@@ -173,7 +184,7 @@ def _answer(
 
 
 def _set(conversation: Conversation, entry_id: int, given: Mapping[int, int]) -> int:
-    """Keep answers, by their statement's id, and count them; how many are the first to their statement."""
+    """Store answers keyed by statement id and update the counters; return how many were new rather than changed."""
     kept = queries.stances_on(list(given), entry_id)
     turned: defaultdict[tuple[int | None, int], list[int]] = defaultdict(list)
     for statement_id, value in given.items():

@@ -1,4 +1,4 @@
-"""Answering: one statement at a time, one's own statement, and the counter."""
+"""Pages for answering a survey's statements, adding one's own, and assisted answering."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ MOST_SKIPPED = 60
 @bp.get("/conversations/<code>/answer")
 @allow("conversation.answer")
 def answering(code: str) -> Any:
-    """The next statement with its three answers; or, asked for by number, that one again."""
+    """Show the next statement for the user to answer, or the one requested by number."""
     sheet = queries.sheet(code)
     c = sheet.conversation
     entry = listed(get_actor(), c)
@@ -65,7 +65,7 @@ def _skipped() -> list[int]:
 @bp.post("/conversations/<code>/answer")
 @allow("conversation.answer")
 def answer(code: str) -> Any:
-    """Keep one answer; on to the next statement."""
+    """Save the user's answer to one statement and redirect to the next."""
     Form().validate()
     with begin_write() as at:
         c = queries.conversation(code)
@@ -78,14 +78,14 @@ def answer(code: str) -> Any:
 @bp.get("/conversations/<code>/statements/new")
 @allow("conversation.say")
 def saying(code: str) -> Any:
-    """The form of one's own statement."""
+    """Show the form for adding a statement to a survey."""
     return _saying_page(code, StatementForm())
 
 
 @bp.post("/conversations/<code>/statements/new")
 @allow("conversation.say")
 def say(code: str) -> Any:
-    """Add it."""
+    """Add the submitted statement to a survey."""
     form = StatementForm()
 
     def do(at: datetime) -> None:
@@ -103,7 +103,7 @@ def say(code: str) -> Any:
 
 
 def resident(typed: str | None, place_id: int) -> RollEntry | None:
-    """The resident a worker means; None when the field was left empty."""
+    """Return the roll entry of the resident identified by `typed`, for assisted posting; None if it is empty."""
     return proposals.entry_typed(typed, place_id) if typed else None
 
 
@@ -128,14 +128,17 @@ def _saying_page(code: str, form: StatementForm, extra: Any = ()) -> str:
 @bp.get("/conversations/<code>/counter")
 @allow("conversation.answer_for")
 def counter(code: str) -> Any:
-    """All statements on one page, for a worker and the resident beside them; what was answered before is not shown."""
+    """Show all of a survey's statements for a community worker assisting a resident.
+
+    Earlier answers are not revealed.
+    """
     return _counter_page(code, CounterForm())
 
 
 @bp.post("/conversations/<code>/counter")
 @allow("conversation.answer_for")
 def counter_post(code: str) -> Any:
-    """Enter what the resident says."""
+    """Save the answers that a community worker entered for a resident."""
     form = CounterForm()
 
     def do(at: datetime) -> None:
@@ -153,7 +156,7 @@ def counter_post(code: str) -> Any:
 
 
 def _ticked() -> dict[int, str]:
-    """What was ticked, by the statements' numbers; what stayed open is left out."""
+    """Return the submitted answers keyed by statement number, omitting those left blank."""
     fields = {name.removeprefix("statement-"): value for name, value in request.form.items() if value}
     return {number: value for name, value in fields.items() if (number := parse_integer(name))}
 

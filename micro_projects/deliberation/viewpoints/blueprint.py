@@ -1,4 +1,4 @@
-"""The package's blueprint; its pages are in every ``*views.py`` below this folder."""
+"""The viewpoints blueprint. Its routes are in the ``*views.py`` modules of this package and its subpackages."""
 
 from flask import Blueprint
 

@@ -1,4 +1,4 @@
-"""Doctor on opinions: counts are what the answers say, no link is left after closing, results can be had again."""
+"""Integrity checks on surveys and arguments, run by the `doctor` command."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ CHECK = "opinions"
 
 
 def counters() -> Iterator[Finding]:
-    """Statements' counters equal the answers, while they stand under entries and after."""
+    """Yield a finding for each statement whose counters differ from its stored answers, in open and closed surveys."""
     for table, state in ((Stance, "open"), (StanceKept, "closed")):
         answers = select(table.statement_id, table.value, func.count())
         given = {
@@ -48,7 +48,9 @@ def counters() -> Iterator[Finding]:
 
 
 def links() -> Iterator[Finding]:
-    """A closed conversation names no entry of the roll; an open one counts who takes part."""
+    """Yield a finding for each closed survey still linked to roll entries, or open one with a wrong participant
+    count.
+    """
     for table in (Stance, Participant):
         query = (
             select(SubjectRow.code)
@@ -67,9 +69,9 @@ def links() -> Iterator[Finding]:
 
 
 def results_again() -> Iterator[Finding]:
-    """The last result of a closed conversation comes out again from the answers that are kept.
+    """Recompute each closed survey's opinion groups and yield a finding if they differ from the stored result.
 
-    Not where a statement was hidden or shown again since: a later reading leaves out others.
+    The comparison is skipped if a statement has since been hidden or restored.
     """
     query = (
         select(OpinionResult, SubjectRow.code, Conversation.answers)
@@ -88,7 +90,7 @@ def results_again() -> Iterator[Finding]:
 
 
 def ranks() -> Iterator[Finding]:
-    """Each argument has its place, and the marks that stand there."""
+    """Yield a finding for each argument whose rank row is missing or has wrong rating totals."""
     query = select(Argument, ArgumentRank.agree, ArgumentRank.disagree)
     query = query.outerjoin(ArgumentRank, ArgumentRank.argument_id == Argument.id)
     totals = cache(argument_queries.totals)

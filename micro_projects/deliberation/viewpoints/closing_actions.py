@@ -1,4 +1,4 @@
-"""What the clock does with a conversation: finds the groups, and at the end closes it and cuts the link to people."""
+"""The scheduler's commands for surveys: store opinion groups, close a survey and anonymise its answers."""
 
 from __future__ import annotations
 
@@ -36,9 +36,12 @@ CLOSED = N_(
 TOO_FEW = N_("观点征集“%(question)s”结束：%(participants)d位居民参加，不足%(fewest)d人，不公开统计。")
 ENDED = N_("您发起的观点征集“%(question)s”已经结束，可以看结果了。")
 AT_ONCE = 2000
-"""Answers that one act puts under random keys: of fewer, each would be one among too few people."""
+"""Target number of answers anonymised per transaction.
+
+A smaller batch would hide each person among too few others.
+"""
 _KEYS = 5000
-"""In one statement."""
+"""Maximum roll entry ids per UPDATE statement."""
 _NO_ROWS = {"synchronize_session": False}
 
 
@@ -50,7 +53,10 @@ def keep_groups(
     clusters: dict[int, int | None],
     now: datetime,
 ) -> None:
-    """Keep the groups of one version of the answers; each participant's own is kept for that participant."""
+    """Store the opinion groups computed for one `version` of an open survey's answers.
+
+    `clusters` maps roll entry ids to groups; each participant is shown only their own.
+    """
     permit(by, "conversation.group", conversation.place_id, conversation.path)
     require(conversation.state == "open", rules.NOT_OPEN)
     _keep(conversation.id, version, found, now)
@@ -61,7 +67,7 @@ def keep_groups(
 
 
 def _note_clusters(conversation_id: int, clusters: Mapping[int, int | None]) -> None:
-    """One statement for each group; who stays in theirs is not written."""
+    """Store each participant's group, in batched updates that skip unchanged rows."""
     for cluster in set(clusters.values()):
         entries = [entry for entry, theirs in clusters.items() if theirs == cluster]
         for start in range(0, len(entries), _KEYS):
@@ -86,9 +92,10 @@ def _keep(conversation_id: int, version: int, found: Result, now: datetime) -> N
 
 
 def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -> None:
-    """The time is over: the last groups, the answers under random keys, no link to people, the counts disclosed.
+    """Close a survey whose period is over, storing its final groups `found`.
 
-    Where the answers are many, the clock goes on with `cut_some` and `disclose_closed`.
+    A small survey is anonymised and published at once. For a large one the scheduler continues with `cut_some` and
+    `disclose_closed`.
     """
     permit(by, "conversation.close", conversation.place_id, conversation.path)
     require(now >= conversation.closes_at, rules.NOT_OPEN)
@@ -102,7 +109,9 @@ def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -
 
 
 def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime) -> None:
-    """No answer leads to a person any more: the counts are disclosed, with the `commitment` to all answers."""
+    """Publish an anonymised survey's counts with `answers_hash`, its `commitment`, and notify the person who opened
+    it.
+    """
     found = results.read(db.session.get_one(OpinionResult, conversation.id).content)
     sentence = TOO_FEW if rules.missing(conversation.participants) else CLOSED
     told = {"question": conversation.question, "participants": conversation.participants}
@@ -123,7 +132,7 @@ def _url(conversation: Conversation) -> str:
 
 
 def _linked(conversation_id: int) -> dict[int, int]:
-    """How many answers each entry of the roll still has."""
+    """Return the number of answers still linked to each roll entry in a survey, keyed by entry id."""
     query = select(Participant.entry_id, Participant.answers).where(
         Participant.conversation_id == conversation_id
     )
@@ -131,9 +140,9 @@ def _linked(conversation_id: int) -> dict[int, int]:
 
 
 def cut_some(conversation_id: int) -> bool:
-    """Put the answers of some, drawn at random, under random keys, in the keys' order; the rows that named them go.
+    """Anonymise the answers of a random batch of a closed survey's participants; return False if none were left.
 
-    Whether anybody was left.
+    The answers are copied under random keys, in key order, and the rows that identify the people are deleted.
     """
     linked = _linked(conversation_id)
     if not linked:
@@ -162,7 +171,9 @@ def cut_some(conversation_id: int) -> bool:
 
 
 def commitment(conversation_id: int) -> str:
-    """SHA-256 of the kept answers with their random keys: binds to them, and tells nothing of them."""
+    """Return the hex SHA-256 of a survey's anonymised answers and their random keys, which commits without
+    revealing them.
+    """
     query = select(StanceKept.key, StanceKept.statement_id, StanceKept.value)
     query = query.where(StanceKept.conversation_id == conversation_id)
     digest = hashlib.sha256()

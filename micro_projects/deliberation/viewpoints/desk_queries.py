@@ -1,4 +1,4 @@
-"""What waits for somebody here: conversations of one's community that one has not taken part in. One statement."""
+"""Task list entries for viewpoint surveys."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ ANSWER = N_("请表态：%(question)s")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """An actor's lines."""
+    """Return a task for each open survey in the actor's communities that they have not yet answered."""
     if not actor.rolls:
         return []
     return [

@@ -1,4 +1,4 @@
-"""Forms of conversations and arguments: shape only."""
+"""Forms for surveys and arguments. They validate input format only."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.web.forms import (
 
 
 class ConversationForm(Form):
-    """A question, until when, and the statements it begins with."""
+    """Form for opening a viewpoint survey: question, period and initial statements."""
 
     question = StringField(
         _l("征集的问题"),
@@ -54,7 +54,7 @@ class ConversationForm(Form):
 
 
 class StatementForm(Form):
-    """One's own statement."""
+    """Form for adding a statement to a survey."""
 
     text = TextAreaField(
         _l("您的观点"),
@@ -70,7 +70,7 @@ class StatementForm(Form):
 
 
 class CounterForm(Form):
-    """Whom a worker enters answers for; the answers are asked beside."""
+    """Form identifying the resident whom a community worker assists. The answers are submitted as separate fields."""
 
     resident = StringField(
         _l("代哪位居民表态"),
@@ -81,7 +81,7 @@ class CounterForm(Form):
 
 
 class ArgumentForm(Form):
-    """An argument and its side."""
+    """Form for an argument for or against a proposal."""
 
     side = RadioField(
         _l("赞成还是反对"),
@@ -102,7 +102,7 @@ class ArgumentForm(Form):
 
 
 class PickForm(Form):
-    """A comment, or a passage of it, as an argument."""
+    """Form for quoting a comment, or a passage of it, as an argument."""
 
     side = RadioField(
         _l("赞成还是反对"),

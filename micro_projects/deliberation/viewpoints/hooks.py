@@ -1,4 +1,4 @@
-"""What viewpoints answers and hears."""
+"""Hook implementations for viewpoint surveys and arguments."""
 
 from __future__ import annotations
 
@@ -23,14 +23,17 @@ from micro_projects.web import hookspecs as web_hooks
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
-    """A conversation as others speak of it."""
+    """Return the display title and URL of each survey, keyed by id."""
     query = select(Conversation.id, Conversation.question, SubjectRow.code)
     query = query.join(SubjectRow, SubjectRow.id == Conversation.id).where(Conversation.id.in_(ids))
     return {row[0]: Described(row[1], f"/conversations/{row[2]}") for row in db.session.execute(query)}
 
 
 def statements_said(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Statements as they were said; on their page nobody's name stands."""
+    """Return each statement's author, text and location for moderation, keyed by id.
+
+    Survey pages never show the author.
+    """
     query = (
         select(Statement, SubjectRow.code, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == Statement.conversation_id)
@@ -43,7 +46,7 @@ def statements_said(ids: Sequence[int]) -> dict[int, ContributionText]:
 
 
 def arguments_said(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Arguments as they were said."""
+    """Return each argument's author, text and location for moderation, keyed by id."""
     query = (
         select(Argument, SubjectRow.code, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == Argument.proposal_id)
@@ -58,7 +61,7 @@ def arguments_said(ids: Sequence[int]) -> dict[int, ContributionText]:
 
 
 def card_words(comment_id: int) -> list[str]:
-    """What was put on the card of a comment."""
+    """Return the texts of the arguments quoted from a comment."""
     return list(db.session.scalars(select(Argument.text).where(Argument.comment_id == comment_id)))
 
 

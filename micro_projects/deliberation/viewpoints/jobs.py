@@ -1,4 +1,4 @@
-"""What the clock does here: finds groups anew when answers changed, closes conversations. It decides nothing."""
+"""Scheduled jobs for surveys: recompute opinion groups, close surveys and anonymise their answers."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 
 Found = tuple[int, Result, dict[int, int | None]]
-"""A version of the answers, its groups, and whose group is which."""
+"""(version of the answers, grouping result, group by roll entry id)."""
 
 
 def changed(now: datetime) -> Iterator[Due]:
-    """Conversations in which enough people more took part, each at most every ten minutes."""
+    """Yield a job for each open survey with enough new participants to regroup, at most every ten minutes."""
     for conversation, version, last in queries.to_group(now):
         since = last + rules.AGAIN if last else now
         if since <= now:
@@ -27,9 +27,9 @@ def changed(now: datetime) -> Iterator[Due]:
 
 
 def find(due: Due) -> Found:
-    """Figure the groups, ahead of the act: the lock is not held meanwhile."""
+    """Compute the opinion groups of the survey named by `due`. Runs before the write lock is taken."""
     conversation = int(due.key.partition(":")[0])
-    version = group_queries.version(conversation)  # read first: newer answers only make it due again
+    version = group_queries.version(conversation)  # read first: later answers only make the job due again
     answers = group_queries.but_the_last(conversation, rules.MORE)
     found, of = results.figure(answers.matrix, answers.numbers)
     clusters = {
@@ -41,25 +41,25 @@ def find(due: Due) -> Found:
 
 
 def keep(due: Due, now: datetime, found: Found) -> None:
-    """Keep them."""
+    """Store the opinion groups that `find` computed for the survey named by `due`."""
     conversation = queries.by_id(int(due.key.partition(":")[0]))
     closing_actions.keep_groups(CLOCK_ACTOR, conversation, *found, now)
 
 
 def over(now: datetime) -> Iterator[Due]:
-    """Conversations whose time is over."""
+    """Yield a job for each open survey whose period has ended."""
     for conversation, since in queries.to_close(now):
         yield Due(str(conversation), since)
 
 
 def find_last(due: Due) -> Result:
-    """The last groups."""
+    """Compute the final opinion groups of the survey named by `due`, from all its answers."""
     answers = group_queries.of_open(int(due.key))
     return results.figure(answers.matrix, answers.numbers)[0]
 
 
 def close(due: Due, now: datetime, found: Result) -> None:
-    """Close one."""
+    """Close the survey named by `due`, with the final grouping `found`."""
     closing_actions.close(CLOCK_ACTOR, queries.by_id(int(due.key)), found, now)
 
 
@@ -68,7 +68,9 @@ def _find_last(due: Due) -> tuple[int, Result]:
 
 
 def _close_unchanged(due: Due, now: datetime, read: tuple[int, Result]) -> None:
-    """An answer of the last second may have come in, or a statement been hidden: then they are figured again."""
+    """Close the survey only if its answers and visible statements are unchanged since `read`; otherwise retry
+    later.
+    """
     version, found = read
     require_due(version == group_queries.version(int(due.key)))
     require_due(found.numbers == group_queries.numbers(int(due.key)))
@@ -76,13 +78,15 @@ def _close_unchanged(due: Due, now: datetime, read: tuple[int, Result]) -> None:
 
 
 def being_cut(now: datetime) -> Iterator[Due]:
-    """Conversations with too many answers for the act that closed them."""
+    """Yield a job for each closed survey that was too large to anonymise in one transaction and is not yet
+    published.
+    """
     for conversation, since in queries.being_cut():
         yield Due(str(conversation), since)
 
 
 def disclose(due: Due, now: datetime, answers_hash: str) -> None:
-    """Once all of one's are cut."""
+    """Publish the result of the survey named by `due`, once all its answers are anonymised."""
     closing_actions.disclose_closed(queries.by_id(int(due.key)), answers_hash, now)
 
 

@@ -1,7 +1,7 @@
-"""Conversations with their statements and answers (观点征集). Who answered what is kept while it is open, then cut.
+"""Tables for viewpoint surveys (观点征集), their statements and answers.
 
-While open an answer stands under the roll's entry, without a time. At closing the answers are kept under random keys
-and the link is destroyed: `stance` and `participant` rows go, `stance_kept` rows stay (docs/secrecy.md).
+While a survey is open, answers are stored by roll entry, without timestamps. At closing they are copied to
+`stance_kept` under random keys, and the identifying `stance` and `participant` rows are deleted.
 """
 
 from datetime import datetime
@@ -20,7 +20,7 @@ __all__ = ["argument_models"]
 
 
 class Conversation(IsSubject, HasState, Base):
-    """A question put to a community, with short statements to agree with or not (观点征集)."""
+    """A viewpoint survey (观点征集): a question to a community, with short statements to agree or disagree with."""
 
     __tablename__ = "conversation"
     __table_args__ = (
@@ -32,19 +32,19 @@ class Conversation(IsSubject, HasState, Base):
 
     question: Mapped[str]
     about: Mapped[str]
-    """What one should know before answering; may be empty."""
+    """Background to read before answering; may be empty."""
     proposal_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"), index=True)
     opens_at: Mapped[datetime]
     closes_at: Mapped[datetime]
     opened_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     answers: Mapped[int]
-    """How many answers were given or changed: the version of the answers."""
+    """Number of answers given or changed, which serves as the version of the answers."""
     participants: Mapped[int]
-    """How many gave at least one; equals the rows of `participant` while open (doctor)."""
+    """Number of people who answered. `doctor` checks it against the `participant` rows while the survey is open."""
 
 
 class Statement(Base):
-    """A short sentence to agree with or not (观点). Its words never change."""
+    """A short statement (观点) in a survey. Its text never changes."""
 
     __tablename__ = "statement"
     __table_args__ = (
@@ -59,18 +59,18 @@ class Statement(Base):
     number: Mapped[int]
     text: Mapped[str]
     seed: Mapped[bool]
-    """Written by who opened the conversation, to begin with."""
+    """Whether it is one of the initial statements by the person who opened the survey."""
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    """For limits and reports; shown on no page."""
+    """Used for limits and moderation; never displayed."""
     at: Mapped[datetime]
     agree: Mapped[int]
     disagree: Mapped[int]
     passed: Mapped[int]
-    """How many answered how; equal the rows of `stance` while open (doctor)."""
+    """Number of passes. `doctor` checks it, `agree` and `disagree` against the stored answers."""
 
 
 class Stance(Base):
-    """One resident's answer to one statement, while the conversation is open (态度)."""
+    """One resident's answer (态度) to one statement, while the survey is open."""
 
     __tablename__ = "stance"
     __table_args__ = (
@@ -88,7 +88,7 @@ class Stance(Base):
 
 
 class Participant(Base):
-    """Who takes part, how far they are, and their group: told to themselves only; gone at closing."""
+    """A survey participant's progress and opinion group, visible only to them and deleted at closing."""
 
     __tablename__ = "participant"
 
@@ -96,13 +96,13 @@ class Participant(Base):
     entry_id: Mapped[int] = mapped_column(ForeignKey("roll_entry.id"), primary_key=True)
     answers: Mapped[int]
     cluster: Mapped[int | None]
-    """The group of the newest result: 0 the largest; None: too few answers yet."""
+    """Group in the latest result, 0 being the largest; None if not grouped yet."""
     key: Mapped[bytes | None]
-    """The random key that the answers get; for the moment of closing only."""
+    """Random key for the participant's anonymised answers; set only during anonymisation."""
 
 
 class StanceKept(Base):
-    """An answer after closing, under a random key: whose it was nobody can tell any more."""
+    """An anonymised answer in a closed survey, stored under a random key with no link to a person."""
 
     __tablename__ = "stance_kept"
     __table_args__ = (CheckConstraint("value IN (-1, 0, 1)", name="value"), {"sqlite_with_rowid": False})
@@ -114,7 +114,9 @@ class StanceKept(Base):
 
 
 class OpinionResult(Base):
-    """The groups as last found (观点分组), of which version of the answers. Pages read it and figure nothing."""
+    """A survey's latest opinion groups (观点分组) and the version of the answers used, stored so that pages only
+    read it.
+    """
 
     __tablename__ = "opinion_result"
 
@@ -122,7 +124,7 @@ class OpinionResult(Base):
     version: Mapped[int]
     at: Mapped[datetime]
     content: Mapped[str]
-    """Canonical JSON of `results.Result`: counts by statement and group, never a person."""
+    """Canonical JSON of `results.Result`: counts by statement and group, with no individual data."""
 
 
 limit_column_statistics(Stance.conversation_id, Stance.statement_id, Participant.conversation_id)
@@ -170,7 +172,7 @@ add_check_trigger(
     sqlite_if="1=1",
     postgres_if="TRUE",
 )
-for table in ("stance", "participant"):  # the link is cut at closing, and not before
+for table in ("stance", "participant"):  # identifying rows may be deleted only after closing
     add_check_trigger(f"{table}_cut", table, when="DELETE", sqlite_if=_OPEN.format(row="OLD"))
 add_check_trigger(
     "participant_taken",

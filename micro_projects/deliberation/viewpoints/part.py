@@ -1,4 +1,4 @@
-"""The card of arguments on a proposal's page, and the card as a notice prints it."""
+"""The argument card, as a section of a proposal's page and as data for notices."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.proposal.models import Proposal
 
 _QUIET = ("submitted", "seconded", "not_seconded", "screened_in", "screened_out", "approved")
-"""Before deliberation, and once a project goes on from there."""
+"""Proposal states without a card: before discussion, and once it has become a project."""
 
 
 def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
-    """As many arguments on each side, the others one press away; nothing before anybody gave one."""
+    """Render the argument card section of a proposal's page; empty if it has neither arguments nor a survey."""
     if proposal.number is None or proposal.state in _QUIET:
         return Markup("")
     rows, conversation = argument_queries.on_page(proposal.id)
@@ -42,17 +42,17 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
 
 
 class Line(NamedTuple):
-    """One argument as a notice prints it."""
+    """One argument as printed in a notice."""
 
     text: str
     name: str
     agree: int | None
-    """How many find it right; None: fewer than five judged it."""
+    """Number who agree; None if fewer than five rated it."""
     disagree: int | None
 
 
 class Card(NamedTuple):
-    """A proposal's card: as many on each side, and how many more there are."""
+    """A proposal's argument card: the leading arguments on each side, and how many more each side has."""
 
     for_: list[Line]
     against: list[Line]
@@ -61,7 +61,7 @@ class Card(NamedTuple):
 
 
 def cards(ids: Sequence[int]) -> dict[int, Card]:
-    """The cards of several proposals (call ``arguments_card``): one statement."""
+    """Return each proposal's argument card, keyed by id, in one query; implements the `get_argument_cards` hook."""
     rows = argument_queries.ranked(ids)
     found = {}
     for one in ids:

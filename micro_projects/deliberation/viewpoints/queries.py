@@ -1,4 +1,4 @@
-"""Reading conversations: what is asked, how far somebody is, the last result. Never who answered what."""
+"""Queries on viewpoint surveys: statements, a participant's own progress, and the latest result."""
 
 from __future__ import annotations
 
@@ -33,34 +33,34 @@ def _by_code(code: str) -> ColumnElement[bool]:
 
 
 def conversation(code: str) -> Conversation:
-    """The conversation of an address; refused (404) when there is none."""
+    """Return the survey with this code. Raises `Refused` (404) if there is none."""
     query = select(Conversation).join(SubjectRow, SubjectRow.id == Conversation.id).where(_by_code(code))
     return require_found(db.session.scalar(query), rules.NO_CONVERSATION)
 
 
 def by_id(conversation_id: int) -> Conversation:
-    """One conversation."""
+    """Return the survey with this primary key, which must exist."""
     return db.session.get_one(Conversation, conversation_id)
 
 
 class Sheet(NamedTuple):
-    """A conversation with all its page needs: one statement."""
+    """A survey with its community, related proposal and latest result."""
 
     conversation: Conversation
     place: Place
     title: str | None
-    """Of the proposal it is about, with its code."""
+    """Title of the proposal that the survey is about; `about` is its code."""
     about: str | None
     result: OpinionResult | None
 
     @property
     def read(self) -> Result | None:
-        """The result, put together."""
+        """The parsed grouping result, or None if there is none yet."""
         return read(self.result.content) if self.result else None
 
 
 def sheet(code: str) -> Sheet:
-    """A conversation's page; refused (404) when there is none."""
+    """Return the survey with this code and the related data for its page. Raises `Refused` (404) if there is none."""
     of = get_alias(SubjectRow, "of")
     query = (
         select(Conversation, Place, Proposal.title, of.code, OpinionResult)
@@ -76,7 +76,10 @@ def sheet(code: str) -> Sheet:
 
 
 def of_place(place_id: int, before: int, limit: int) -> list[Conversation]:
-    """A community's conversations, newest first, before an id (0: from the newest)."""
+    """Return up to `limit` of a community's surveys, newest first.
+
+    `before` is a cursor id, or 0 for the first page.
+    """
     query = select(Conversation).join(SubjectRow, SubjectRow.id == Conversation.id)
     query = query.where(SubjectRow.place_id == place_id)
     if before:
@@ -85,13 +88,13 @@ def of_place(place_id: int, before: int, limit: int) -> list[Conversation]:
 
 
 def next_code(place_id: int, place_code: str) -> str:
-    """The code of a community's next conversation."""
+    """Return the code for a community's next survey, such as ``FT-LH-V3``."""
     count = select(func.count()).where(SubjectRow.kind == "conversation", SubjectRow.place_id == place_id)
     return f"{place_code}-V{(db.session.scalar(count) or 0) + 1}"
 
 
 def statements(conversation_id: int) -> list[Statement]:
-    """A conversation's statements that are not hidden, by number: one statement."""
+    """Return a survey's statements that are not hidden, in number order."""
     query = select(Statement).where(
         Statement.conversation_id == conversation_id, Statement.id.not_in(conduct.hidden_ids("statement"))
     )
@@ -99,26 +102,26 @@ def statements(conversation_id: int) -> list[Statement]:
 
 
 def ids_of(conversation_id: int, numbers: Sequence[int]) -> dict[int, int]:
-    """By number, the ids of those statements that there are, hidden or not."""
+    """Map those of the statement `numbers` that exist in a survey to their ids, including hidden statements."""
     query = select(Statement.number, Statement.id).where(Statement.conversation_id == conversation_id)
     return {row[0]: row[1] for row in db.session.execute(query.where(Statement.number.in_(numbers)))}
 
 
 def stances_on(statement_ids: Sequence[int], entry_id: int) -> dict[int, Stance]:
-    """What one resident has answered to any of these, by statement."""
+    """Return one roll entry's existing answers to these statements, keyed by statement id."""
     query = select(Stance).where(Stance.statement_id.in_(statement_ids), Stance.entry_id == entry_id)
     return {row.statement_id: row for row in db.session.scalars(query)}
 
 
 class Mine(NamedTuple):
-    """How far somebody is: their group (None: not known), and which statements they answered. For themselves."""
+    """A participant's opinion group (None if ungrouped) and answered statement ids, to be shown only to them."""
 
     cluster: int | None
     answered: frozenset[int]
 
 
 def mine(conversation_id: int, entry_id: int) -> Mine:
-    """One's own progress: one statement."""
+    """Return a roll entry's opinion group and answered statements in a survey."""
     query = (
         select(Stance.statement_id, Participant.cluster)
         .join(
@@ -133,13 +136,13 @@ def mine(conversation_id: int, entry_id: int) -> Mine:
 
 
 def all_words(conversation_id: int) -> list[str]:
-    """Every statement's words, hidden or not, by number."""
+    """Return the texts of all of a survey's statements in number order, including hidden ones."""
     query = select(Statement.text).where(Statement.conversation_id == conversation_id)
     return list(db.session.scalars(query.order_by(Statement.number)))
 
 
 def written_by(conversation_id: int, person_id: int) -> int:
-    """How many statements somebody wrote here, beginnings not counted."""
+    """Count the statements that a person added to a survey, excluding the initial ones."""
     query = select(func.count()).where(
         Statement.conversation_id == conversation_id,
         Statement.author_id == person_id,
@@ -149,9 +152,10 @@ def written_by(conversation_id: int, person_id: int) -> int:
 
 
 def to_group(now: datetime) -> list[tuple[int, int, datetime | None]]:
-    """Open conversations in which enough people more took part since their groups were found: id, version, when last.
+    """Return (id, version of the answers, time last grouped) for open surveys with enough new participants to
+    regroup.
 
-    What one person answers, or changes, is shown only with what others did: results are public and can be compared.
+    Results are public and can be compared, so one person's answers may appear only together with those of others.
     """
     query = (
         select(Conversation, OpinionResult)
@@ -172,29 +176,29 @@ def to_group(now: datetime) -> list[tuple[int, int, datetime | None]]:
 
 
 _DISCLOSED = (
-    select(LogEntry.kind)  # asked by its kind, an entry would be looked for among those of all conversations
+    select(LogEntry.kind)  # filtering by kind would scan every survey's entries
     .where(LogEntry.subject_kind == Conversation.KIND, LogEntry.subject_id == Conversation.id)
     .correlate(Conversation)
 )
 BEING_CUT = (Conversation.state == "closed") & literal("conversation.closed").not_in(_DISCLOSED)
-"""Closed, but its answers are still being put under random keys."""
+"""SQL condition that a survey is closed but still being anonymised, so not yet published."""
 
 
 def being_cut() -> list[tuple[int, datetime]]:
-    """Those conversations: id, since when."""
+    """Return (id, time closed) for each closed survey whose anonymisation and publication are unfinished."""
     query = select(Conversation.id, Conversation.state_since).where(BEING_CUT).order_by(Conversation.id)
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def to_close(now: datetime) -> list[tuple[int, datetime]]:
-    """Open conversations whose time is over: id, since when."""
+    """Return (id, closing time) for each open survey whose period has ended."""
     query = select(Conversation.id, Conversation.closes_at)
     query = query.where(Conversation.state == "open", Conversation.closes_at <= now).order_by(Conversation.id)
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def waiting_for(entries: Sequence[int], now: datetime) -> list[tuple[Conversation, bool]]:
-    """Conversations open to somebody on these rolls now, and whether they took part: one statement."""
+    """Return the surveys now open to these roll entries, each with whether the entry has taken part."""
     return [(row[0], bool(row[1])) for row in db.session.execute(*_waiting_for(entries, now))]
 
 

@@ -1,4 +1,4 @@
-"""Rules of conversations and arguments. Pure."""
+"""Pure rules and error messages for viewpoint surveys (conversations) and arguments."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ SEEDS = (3, 20)
 MOST_STATEMENTS = 200
 SHORTEST, LONGEST_OPEN = timedelta(days=3), timedelta(days=60)
 FEWEST = 20
-"""Participants below which nothing of a result is shown."""
+"""Minimum number of participants before any result is shown."""
 AGAIN = timedelta(minutes=10)
-"""Groups are found anew at most so often."""
+"""Minimum interval between recomputations of the groups."""
 MORE = 5
-"""No two results differ by fewer people: so many more until the next, and so many wait for it while it is open."""
+"""Minimum number of people by which two results differ. While open, this many recent participants are held back."""
 SEEN = 10
-"""Answers until a statement is no longer new."""
+"""Number of answers after which a statement no longer counts as new."""
 VALUES = {"agree": 1, "disagree": -1, "pass": 0}
 SIDES = {"for": N_("赞成的理由"), "against": N_("反对的理由")}
 
@@ -113,9 +113,9 @@ _ENDS = "。！？!?"
 
 
 def whole_sentences(text: str, passage: str) -> bool:
-    """Whether a passage stands in a text from the beginning of a sentence to the end of one: none loses its “not”.
+    """Return whether `passage` occurs in `text` as complete sentences, so that quoting it cannot drop a negation.
 
-    Nor its question mark; a semicolon or a pause ends no sentence.
+    A question must keep its question mark. Semicolons and commas do not end a sentence.
     """
     at = text.find(passage)
     while at >= 0:
@@ -128,24 +128,26 @@ def whole_sentences(text: str, passage: str) -> bool:
 
 
 def open_now(state: str, opens_at: datetime, closes_at: datetime, now: datetime) -> bool:
-    """Whether answers and statements are taken."""
+    """Return whether a survey accepts answers and statements at `now`."""
     return state == "open" and opens_at <= now < closes_at
 
 
 def right_period(opens_at: datetime, closes_at: datetime, now: datetime) -> bool:
-    """Whether a conversation may be open from and to these times; it may begin at once, never in the past."""
+    """Return whether a survey's period is valid: 3 to 60 days long, and starting no more than a day ago."""
     return now - timedelta(days=1) <= opens_at and SHORTEST <= closes_at - opens_at <= LONGEST_OPEN
 
 
 def right_seeds(seeds: Collection[str]) -> bool:
-    """Whether a conversation may begin with these statements."""
+    """Return whether a survey's initial statements are valid: 3 to 20 of them, distinct, non-empty and short
+    enough.
+    """
     fits = all(0 < len(seed) <= LONGEST for seed in seeds)
     return SEEDS[0] <= len(seeds) <= SEEDS[1] and fits and len(set(seeds)) == len(seeds)
 
 
 @dataclass(frozen=True, slots=True)
 class Heard:
-    """A statement somebody has not answered, and what others did."""
+    """A statement that the user has not answered yet, with the counts of others' answers."""
 
     number: int
     agree: int
@@ -154,9 +156,10 @@ class Heard:
 
 
 def next_statement(waiting: Iterable[Heard], skipped: Collection[int] = ()) -> Heard | None:
-    """What somebody is asked next: new statements by fewest answers; then the one that tells most; then by number.
+    """Return the statement to ask next, or None if `waiting` is empty.
 
-    Tells most: the variance of its answers × the share that did not pass. What was skipped comes last, in turn.
+    New statements come first, fewest answers first. Then comes the most informative (answer variance times the
+    share that did not pass), then the lowest number. Skipped statements come last, in the order skipped.
     """
     turn = {number: at for at, number in enumerate(skipped, 1)}
 
@@ -181,10 +184,12 @@ def _tells(one: Heard) -> float:
 
 
 def missing(participants: int) -> int:
-    """How many participants are wanting before a result is shown."""
+    """Return how many more participants a survey needs before its result is shown."""
     return max(0, FEWEST - participants)
 
 
 def tenths(n: int, of: int) -> int:
-    """A share in whole tenths: near enough to read, too coarse to find one person by."""
+    """Return `n` out of `of` rounded to tenths (0 to 10), which is too coarse to identify one person; 0 if `of` is
+    0.
+    """
     return (20 * n + of) // (2 * of) if of else 0

@@ -1,4 +1,4 @@
-"""Conversations: their list, their page, opening one. Answering and arguments stand in files of their own."""
+"""Pages for listing, opening and viewing viewpoint surveys. Answering is in `answer_views`."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/c/<place>/conversations")
 @allow("viewpoint.read")
 def listing(place: str) -> Any:
-    """A community's conversations, newest first."""
+    """Show a community's viewpoint surveys, newest first."""
     community = places.place(place)
     rows = queries.of_place(community.id, paging.after_id(), paging.SIZE + 1)
     return render_template(
@@ -46,14 +46,14 @@ def listing(place: str) -> Any:
 @bp.get("/c/<place>/conversations/new")
 @allow("conversation.open")
 def opening(place: str) -> Any:
-    """The form of a new one."""
+    """Show the form for opening a viewpoint survey."""
     return _opening_page(place, ConversationForm())
 
 
 @bp.post("/c/<place>/conversations/new")
 @allow("conversation.open")
 def opening_post(place: str) -> Any:
-    """Open one."""
+    """Open a viewpoint survey from the submitted form and redirect to it."""
     form, community = ConversationForm(), places.place(place)
 
     def do(at: datetime) -> str:
@@ -76,7 +76,7 @@ def opening_post(place: str) -> Any:
 
 
 def period(opens_on: Any, closes_on: Any, at: datetime) -> tuple[datetime, datetime]:
-    """From the day it begins (at once, when it is today or not said) to the end of its last day."""
+    """Return (opens at, closes at) for a survey: from `opens_on`, but not before `at`, to the end of `closes_on`."""
     begins = datetime.combine(opens_on, time(), ZONE) if opens_on else at
     return max(begins, at), datetime.combine(closes_on, time(), ZONE) + timedelta(days=1)
 
@@ -90,7 +90,7 @@ def _opening_page(place: str, form: ConversationForm, extra: Any = ()) -> str:
 @bp.get("/conversations/<code>")
 @allow("viewpoint.read")
 def conversation(code: str) -> Any:
-    """The question, what is open to the reader, and the result where enough people took part."""
+    """Show a survey: its question, the user's progress and, once enough people have taken part, its result."""
     actor, sheet, at = get_actor_or_none(), queries.sheet(code), now()
     c = sheet.conversation
     found = sheet.read
@@ -120,14 +120,16 @@ def conversation(code: str) -> Any:
 
 
 def standing(c: Conversation, at: datetime) -> str:
-    """``before``, ``open``, ``over`` (closing at the next tick) or ``closed``."""
+    """Return a survey's display status at `at`: ``before``, ``open``, ``over`` (awaiting the scheduler) or
+    ``closed``.
+    """
     if c.state != "open":
         return "closed"
     return "before" if at < c.opens_at else "open" if at < c.closes_at else "over"
 
 
 def listed(actor: Actor, c: Conversation) -> int:
-    """The reader's entry on the community's roll; refused without one."""
+    """Return the id of the actor's roll entry in the survey's community. Raises `Refused` (403) if they have none."""
     entry = actor.roll_entry(c.place_id)
     require(entry is not None, rules.NOT_LISTED)
     assert entry is not None

@@ -1,4 +1,4 @@
-"""Arguments for and against a proposal: written, taken from a comment, marked; their order found anew each time."""
+"""Commands to write an argument, quote one from a comment, and rate one. Each recomputes the proposal's ranking."""
 
 from __future__ import annotations
 
@@ -29,7 +29,10 @@ from micro_projects.web.access import permit
 def write(
     by: Actor, proposal: Proposal, side: str, words: str, now: datetime, *, entry: RollEntry | None = None
 ) -> Argument:
-    """Write a short reason for or against, in one's own words and under one's public name."""
+    """Add and return an argument for or against a proposal, under its author's public name.
+
+    A community worker passes a resident's roll `entry` to write it on their behalf.
+    """
     permit(by, "argument.write", proposal.place_id, proposal.path)
     require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
     speaker = _speaker(by, proposal, entry)
@@ -37,7 +40,10 @@ def write(
 
 
 def pick(by: Actor, proposal: Proposal, comment: Comment, side: str, words: str, now: datetime) -> Argument:
-    """Put a comment on the card, whole or a passage of it, letter by letter, under its author's name."""
+    """Create and return an argument that quotes a comment verbatim, in full or in part, under its author's name.
+
+    Allowed for the comment's author or the moderator, who must quote complete sentences on the commenter's side.
+    """
     permit(by, "argument.pick", proposal.place_id, proposal.path)
     require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
     convener = by.holds(frozenset({"moderator"}), proposal.path)
@@ -47,7 +53,7 @@ def pick(by: Actor, proposal: Proposal, comment: Comment, side: str, words: str,
     require(not argument_queries.on_card([comment.id]), rules.ON_CARD)
     words, said = clean_line(words), clean_line(comment_queries.newest_text(comment.id).text)
     require(words in said, rules.NOT_IN_COMMENT)
-    if comment.author_id != by.person_id:  # it goes into the notice under somebody else's name
+    if comment.author_id != by.person_id:  # it is published under another person's name
         same_side = comment.stance not in rules.SIDES or comment.stance == side
         require(same_side and rules.whole_sentences(said, words), rules.NOT_WHOLE)
     return _add(by, proposal, side, words, comment.author_id, comment, now)
@@ -103,7 +109,10 @@ def mark(
     *,
     entry: RollEntry | None = None,
 ) -> None:
-    """Find somebody else's argument right, or not; may be changed while the proposal is deliberated."""
+    """Record whether a resident agrees with another person's argument `number`, and re-rank the arguments.
+
+    The rating can be changed while the proposal is under discussion.
+    """
     permit(by, "argument.mark", proposal.place_id, proposal.path)
     require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
     speaker = _speaker(by, proposal, entry)
@@ -124,7 +133,7 @@ def mark(
 
 
 def _rank(proposal: Proposal, changed: Argument) -> None:
-    """Put a proposal's arguments in order, by the groups there are now; `changed` is new, or has another mark."""
+    """Recompute and store the ranking of a proposal's arguments after `changed` was added or rated."""
     grouped = argument_queries.groups(proposal.id, proposal.place_id)
     marks = argument_queries.marks(proposal.id, grouped)
     total, ranks = argument_queries.total(changed), argument_queries.ranks(proposal.id)

@@ -1,7 +1,7 @@
-"""The order of arguments: by agreement across groups, not by number. Pure.
+"""Pure bridging-based ranking: arguments are ordered by agreement across groups, not by vote count.
 
-An argument's score is the product, over all groups, of the smoothed share that finds it right. A product is never more
-than its smallest factor: however many of one group agree, what another rejects stays low.
+An argument's score is the product of each group's smoothed share of agreement. A product never exceeds its smallest
+factor, so an argument that one group rejects stays low however many of another agree.
 """
 
 from __future__ import annotations
@@ -14,24 +14,27 @@ from math import prod
 Side = str
 FOR, AGAINST = "for", "against"
 SHOWN = 3
-"""Arguments shown on each side; the rest is folded."""
+"""Maximum arguments shown on each side; the rest are collapsed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Marks:
-    """How many of one group find an argument right, and how many not."""
+    """Numbers of one group's members who agree (`right`) and disagree (`wrong`) with an argument."""
 
     right: int = 0
     wrong: int = 0
 
 
 def score(marks: Iterable[Marks]) -> Fraction:
-    """The product over groups; a group nobody of which answered counts a half."""
+    """Return an argument's score: the product of each group's smoothed agreement share, which is ½ without ratings."""
     return prod((Fraction(m.right + 1, m.right + m.wrong + 2) for m in marks), start=Fraction(1))
 
 
 def order(arguments: Mapping[int, Iterable[Marks]]) -> list[int]:
-    """Arguments, the one that joins most first; of equal ones the one more people judged, then the older."""
+    """Return argument keys by descending score, given their ratings per group.
+
+    Ties go to more ratings, then the older.
+    """
     known = {number: tuple(marks) for number, marks in arguments.items()}
     return sorted(
         known,
@@ -40,5 +43,5 @@ def order(arguments: Mapping[int, Iterable[Marks]]) -> list[int]:
 
 
 def balanced(on_each_side: Mapping[Side, int]) -> int:
-    """How many each side may show: as many as the side with fewer has, at least one, at most three."""
+    """Return how many arguments to show per side: as many as the smaller side has, from one to three."""
     return min(SHOWN, max(1, min(on_each_side.get(FOR, 0), on_each_side.get(AGAINST, 0))))

@@ -1,4 +1,4 @@
-"""Arguments for and against a proposal (赞成和反对的理由), and who finds them right."""
+"""Tables for arguments for and against a proposal (赞成和反对的理由), their ratings and their ranking."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class Argument(Base):
-    """A short reason for or against a proposal, in its author's own words; never edited."""
+    """A short argument for or against a proposal. It is never edited."""
 
     __tablename__ = "argument"
     __table_args__ = (
@@ -22,18 +22,18 @@ class Argument(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))
     number: Mapped[int]
-    """The how-many-eth of its proposal."""
+    """Sequence number within the proposal, from 1."""
     side: Mapped[str]
     text: Mapped[str]
     author_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     comment_id: Mapped[int | None] = mapped_column(ForeignKey("comment.id"), unique=True)
-    """The comment it was taken from, word for word."""
+    """The comment that it quotes verbatim, if any."""
     picked_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
 
 
 class ArgumentMark(Base):
-    """That a resident finds an argument right, or not (有道理、不认同); shown to nobody else."""
+    """A resident's agreement or disagreement with an argument (有道理、不认同), visible only to them."""
 
     __tablename__ = "argument_mark"
 
@@ -43,18 +43,18 @@ class ArgumentMark(Base):
 
 
 class ArgumentRank(Base):
-    """Where an argument stands on its side, found anew with each mark: pages read it and figure nothing."""
+    """An argument's stored rank and rating totals, recomputed on each rating so that pages only read them."""
 
     __tablename__ = "argument_rank"
     __table_args__ = (CheckConstraint("basis IN ('opinion','stance','grid')", name="basis"),)
 
     argument_id: Mapped[int] = mapped_column(ForeignKey("argument.id"), primary_key=True)
     place: Mapped[int]
-    """1 is the first of its side."""
+    """Rank among the proposal's arguments, from 1."""
     agree: Mapped[int]
     disagree: Mapped[int]
     basis: Mapped[str]
-    """Which groups it was found by."""
+    """The grouping used for the ranking: ``opinion``, ``stance`` or ``grid``."""
 
 
 append_only("argument")

@@ -1,4 +1,4 @@
-"""Reading arguments: the card of a proposal in its order, who of which group marked what (for the order only)."""
+"""Queries on arguments: a proposal's ranked card, and ratings by group, which are used only for ranking."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 class Shown(NamedTuple):
-    """An argument as a page shows it: with its author's public name, its place, one's own mark."""
+    """An argument prepared for display, with its author's public name, its rank and the viewer's own rating."""
 
     argument: Argument
     name: str
@@ -36,23 +36,25 @@ class Shown(NamedTuple):
 
 
 def _not_hidden() -> ColumnElement[bool]:
-    """That neither an argument is hidden, nor the comment it was taken from."""
+    """Build the SQL condition that neither an argument nor the comment it quotes is hidden."""
     source = or_(Argument.comment_id.is_(None), Argument.comment_id.not_in(conduct.hidden_ids("comment")))
     return and_(Argument.id.not_in(conduct.hidden_ids("argument")), source)
 
 
 def is_hidden(row: Argument) -> bool:
-    """Whether it is hidden, itself or with its comment."""
+    """Return whether moderation has hidden the argument or the comment it quotes."""
     return db.session.scalar(select(Argument.id).where(Argument.id == row.id, _not_hidden())) is None
 
 
 def on_card(ids: Sequence[int]) -> set[int]:
-    """Which comments are on the card of reasons already."""
+    """Return those of the comment ids that have already been quoted as arguments."""
     return set(db.session.scalars(select(Argument.comment_id).where(Argument.comment_id.in_(ids))))
 
 
 def hidden_words(ids: Sequence[int]) -> dict[int, list[str]]:
-    """Passages of comments that were hidden on the cards of proposals, for no notice to quote: one statement."""
+    """Return the texts of hidden arguments quoted from comments, keyed by proposal id, so that notices can omit
+    them.
+    """
     query = select(Argument.proposal_id, Argument.text).where(Argument.proposal_id.in_(ids))
     query = query.where(Argument.id.in_(conduct.hidden_ids("argument")), Argument.comment_id.is_not(None))
     said: dict[int, list[str]] = {}
@@ -62,7 +64,7 @@ def hidden_words(ids: Sequence[int]) -> dict[int, list[str]]:
 
 
 def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[Shown]:
-    """The arguments of proposals that are not hidden, in their order: one statement."""
+    """Return the visible arguments of these proposals in rank order, with the ratings by roll entry `entry_id`."""
     own = and_(ArgumentMark.argument_id == Argument.id, ArgumentMark.entry_id == entry_id)
     query = (
         select(Argument, Person.public_name, ArgumentRank, ArgumentMark.agrees)
@@ -76,7 +78,10 @@ def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[Shown]:
 
 
 def report_tokens(rows: Sequence[Shown]) -> dict[int, str]:
-    """By argument, what is reported of it: the comment it was taken from, so that both are hidden. One statement."""
+    """Return the token for reporting each argument, keyed by argument id.
+
+    A quoted argument uses its comment's token, so that both are hidden together.
+    """
     said = {a.id: ("comment", a.comment_id) if a.comment_id else ("argument", a.id) for a, *_ in rows}
     wanted = {kind: [one for its, one in said.values() if its == kind] for kind in ("comment", "argument")}
     standing = conduct.load_moderation_status(wanted)
@@ -84,15 +89,15 @@ def report_tokens(rows: Sequence[Shown]) -> dict[int, str]:
 
 
 class OnPage(NamedTuple):
-    """What a proposal's page shows: its arguments in order, and the newest conversation about it."""
+    """A proposal's ranked arguments and its latest viewpoint survey, for the proposal's page."""
 
     rows: list[Shown]
     conversation: tuple[str, str] | None
-    """Code and question."""
+    """The survey's (code, question), or None."""
 
 
 def on_page(proposal_id: int) -> OnPage:
-    """Both in one statement: a proposal's page has a budget."""
+    """Load a proposal's ranked arguments and latest survey in one query, to stay within the page's query budget."""
     found: list[Any] = list(db.session.execute(*_on_page(proposal_id)))
     code, question = (found[0][0], found[0][1]) if found else (None, None)
     return OnPage(
@@ -124,25 +129,27 @@ def _on_page(proposal_id: int) -> Executable:
 
 
 def argument(proposal_id: int, number: int) -> Argument:
-    """One argument; refused (404) when there is none."""
+    """Return a proposal's argument with this number. Raises `Refused` (404) if there is none."""
     query = select(Argument).where(Argument.proposal_id == proposal_id, Argument.number == number)
     return require_found(db.session.scalar(query), rules.NO_ARGUMENT)
 
 
 def words(proposal_id: int) -> list[tuple[int, str]]:
-    """Author and words of every argument of a proposal, hidden or not, by number."""
+    """Return (author id, text) of all of a proposal's arguments in number order, including hidden ones."""
     query = select(Argument.author_id, Argument.text).where(Argument.proposal_id == proposal_id)
     return [(row[0], row[1]) for row in db.session.execute(query.order_by(Argument.number))]
 
 
 def written_by(proposal_id: int, person_id: int) -> int:
-    """How many arguments somebody put on a card; not what the convener took from their comments."""
+    """Count a person's arguments on a proposal, excluding those that the moderator quoted from their comments."""
     own = (Argument.author_id == person_id) & (func.coalesce(Argument.picked_by, person_id) == person_id)
     return db.session.scalar(select(func.count()).where(Argument.proposal_id == proposal_id, own)) or 0
 
 
 class Grouped(NamedTuple):
-    """Which groups arguments are weighed by, and each roll entry's group."""
+    """The grouping used to rank arguments: its `basis`, each roll entry's group (`of`) and the set of groups
+    (`all`).
+    """
 
     basis: str
     of: dict[int, object]
@@ -150,7 +157,11 @@ class Grouped(NamedTuple):
 
 
 def groups(proposal_id: int, place_id: int) -> Grouped:
-    """Opinion groups where the community has some; else those for, against, undecided here; else grids."""
+    """Choose the groups for ranking a proposal's arguments.
+
+    Uses the community's opinion groups if it has several, otherwise commenters' stances if they differ, otherwise
+    grids.
+    """
     known = group_queries.clusters(place_id)
     if len(set(known.values())) > 1:
         return Grouped("opinion", dict(known), frozenset(known.values()))
@@ -165,7 +176,7 @@ def groups(proposal_id: int, place_id: int) -> Grouped:
 
 
 def _stances(proposal_id: int, place_id: int) -> dict[int, str]:
-    """Each roll entry's newest stance on the proposal, as its comments say it."""
+    """Return each commenter's latest stance for or against the proposal, keyed by roll entry id."""
     query = (
         select(RollEntry.id, Comment.stance)
         .join(RollEntry, (RollEntry.person_id == Comment.author_id) & (RollEntry.place_id == place_id))
@@ -177,14 +188,17 @@ def _stances(proposal_id: int, place_id: int) -> dict[int, str]:
 
 
 def marks(proposal_id: int, grouped: Grouped) -> dict[int, list[Marks]]:
-    """The marks of each argument (by its id), counted by group; who is of no group is undecided, or left out."""
+    """Return each argument's ratings counted per group, keyed by argument id.
+
+    Raters without a group count as undecided when grouping by stance, and are otherwise ignored.
+    """
     other, order = "undecided" if grouped.basis == "stance" else None, sorted(grouped.all, key=str)
     group_of = {str(entry): group for entry, group in grouped.of.items()}.get
 
     def by_group(entries: str | None) -> Counter[object]:
         return Counter(map(group_of, (entries or "").split(), repeat(other)))
 
-    who = func.aggregate_strings(cast(ArgumentMark.entry_id, Text), " ")  # thousands: not a row for each
+    who = func.aggregate_strings(cast(ArgumentMark.entry_id, Text), " ")  # avoids fetching thousands of rows
     counted = {}
     for argument_id, *entries in db.session.execute(_of_each(proposal_id, who)):
         right, wrong = map(by_group, entries)
@@ -193,7 +207,7 @@ def marks(proposal_id: int, grouped: Grouped) -> dict[int, list[Marks]]:
 
 
 def _of_each(proposal_id: int, what: FunctionElement[Any]) -> Select[int, Any, Any]:
-    """For each argument: `what` of those who find it right, and of those who do not."""
+    """Build a query for each argument's id and the aggregate `what` over its agreeing and its disagreeing ratings."""
     right, wrong = (what.filter(ArgumentMark.agrees.is_(so)) for so in (True, False))
     return (
         select(Argument.id, right, wrong)
@@ -204,7 +218,7 @@ def _of_each(proposal_id: int, what: FunctionElement[Any]) -> Select[int, Any, A
 
 
 def ranks(proposal_id: int) -> dict[int, ArgumentRank]:
-    """Where each argument stands, by its id."""
+    """Return the rank rows of a proposal's arguments, keyed by argument id."""
     query = select(ArgumentRank).join(Argument, Argument.id == ArgumentRank.argument_id)
     return {
         row.argument_id: row for row in db.session.scalars(query.where(Argument.proposal_id == proposal_id))
@@ -212,19 +226,19 @@ def ranks(proposal_id: int) -> dict[int, ArgumentRank]:
 
 
 def totals(proposal_id: int) -> dict[int, Marks]:
-    """All marks of each argument, by its id."""
+    """Return the rating totals of a proposal's arguments, keyed by argument id; unrated ones are omitted."""
     rows = db.session.execute(_of_each(proposal_id, func.count()))
     return {argument_id: Marks(right, wrong) for argument_id, right, wrong in rows if right or wrong}
 
 
 def total(argument: Argument) -> Marks:
-    """All marks of one."""
+    """Return how many residents agree and disagree with an argument."""
     query = _of_each(argument.proposal_id, func.count()).where(Argument.id == argument.id)
     return Marks(*db.session.execute(query).one()[1:])
 
 
 class Side(NamedTuple):
-    """One side of the card: what is shown, what is folded."""
+    """One side of the argument card, with its visible and its collapsed arguments."""
 
     code: str
     shown: list[Shown]
@@ -232,14 +246,14 @@ class Side(NamedTuple):
 
 
 def card(rows: Sequence[Shown]) -> list[Side]:
-    """Both sides, as many shown on each."""
+    """Split ranked arguments into the card's two sides, limiting both to the same number of visible arguments."""
     by_side = {side: [row for row in rows if row.argument.side == side] for side in rules.SIDES}
     most = bridging.balanced({side: len(found) for side, found in by_side.items()})
     return [Side(side, found[:most], found[most:]) for side, found in by_side.items()]
 
 
 class Pickable(NamedTuple):
-    """A comment that may be put on the card: its token, stance, author's public name, words."""
+    """A comment that can be quoted as an argument."""
 
     token: str
     stance: str
@@ -248,9 +262,9 @@ class Pickable(NamedTuple):
 
 
 def pickable(proposal_id: int, author_id: int | None, limit: int = 30, after: str = "") -> list[Pickable]:
-    """Comments that may become an argument, newest first: not taken yet, not hidden; one's own, or anybody's.
+    """Return a proposal's visible comments not yet quoted as arguments, newest first, optionally by one author.
 
-    `after`: the token of the comment with which the page before ended.
+    `after` is the token of the last comment on the previous page.
     """
     taken = select(Argument.comment_id).where(
         Argument.proposal_id == proposal_id, Argument.comment_id.is_not(None)

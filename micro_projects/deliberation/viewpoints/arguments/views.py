@@ -1,4 +1,4 @@
-"""Arguments for and against: the proposal's card in full, writing one, taking one from a comment, marking."""
+"""Pages for reading, writing, quoting and rating a proposal's arguments."""
 
 from __future__ import annotations
 
@@ -32,21 +32,21 @@ from micro_projects.web.transactions import begin_write
 
 
 def address(code: str) -> str:
-    """A proposal's arguments."""
+    """Return the URL of a proposal's arguments page."""
     return url_for("viewpoints.arguments", code=code)
 
 
 @bp.get("/proposals/<code>/arguments")
 @allow("viewpoint.read")
 def arguments(code: str) -> Any:
-    """Every argument of a proposal, in order; the form of one's own."""
+    """Show all of a proposal's arguments in rank order, with the form for adding one."""
     return _arguments_page(code, ArgumentForm())
 
 
 @bp.post("/proposals/<code>/arguments")
 @allow("argument.write")
 def write(code: str) -> Any:
-    """Write one."""
+    """Add the submitted argument to a proposal."""
     form = ArgumentForm()
 
     def do(at: datetime) -> None:
@@ -97,7 +97,7 @@ def _arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
 @bp.post("/proposals/<code>/arguments/<int:number>/mark")
 @allow("argument.mark")
 def mark(code: str, number: int) -> Any:
-    """Find one right, or not."""
+    """Record the user's agreement or disagreement with an argument."""
     Form().validate()
     with begin_write() as at:
         proposal = proposals.by_code(code)
@@ -111,14 +111,14 @@ def mark(code: str, number: int) -> Any:
 @bp.get("/proposals/<code>/comments/<token>/argument")
 @allow("argument.pick")
 def picking(code: str, token: str) -> Any:
-    """The form that makes an argument of a comment."""
+    """Show the form for quoting a comment as an argument."""
     return _picking_page(code, token, None)
 
 
 @bp.post("/proposals/<code>/comments/<token>/argument")
 @allow("argument.pick")
 def pick(code: str, token: str) -> Any:
-    """Put it on the card."""
+    """Add the submitted passage of a comment to the proposal's arguments."""
     form = PickForm()
 
     def do(at: datetime) -> None:

@@ -1,8 +1,9 @@
-"""Groups of opinion: who answers alike. Pure numpy, deterministic, whatever order people are given in.
+"""Cluster survey participants into opinion groups. Pure NumPy, deterministic and independent of row order.
 
-A matrix participants × statements of `AGREE`, `DISAGREE`, `PASS`, `MISSING` (int8). What nobody answered is left out,
-what one did not answer is the statement's mean; principal components (2), k-means from fixed starts, k of 2…5 by the
-silhouette (docs/decisions/opinion-groups.md). Nobody's place in the plane leaves this module.
+The input is an int8 matrix of participants by statements, holding `AGREE`, `DISAGREE`, `PASS` or `MISSING`.
+Unanswered statements are dropped and other missing answers take the statement's mean. The rows are projected onto
+two principal components and clustered by k-means from fixed starts, with k from 2 to 5 chosen by silhouette.
+Participants' coordinates never leave this module.
 """
 
 from __future__ import annotations
@@ -15,15 +16,15 @@ from numpy.typing import NDArray
 
 AGREE, PASS, DISAGREE, MISSING = 1, 0, -1, 2
 ENOUGH = 7
-"""Answers somebody needs to be put into a group; all of them where there are fewer statements."""
+"""Answers a participant needs in order to be grouped; all statements if there are fewer."""
 MOST_GROUPS = 5
 SMALLEST = 5
-"""A group of fewer is counted with the group nearest to it: nobody is to be found by being few."""
+"""Minimum group size. Smaller groups are merged into the nearest one, so that nobody can be singled out."""
 STARTS = 24
 MOST_ROUNDS = 300
 SEED = 20260302
 BLOCK = 1024
-"""Rows of distances held at a time."""
+"""Rows of the distance matrix held in memory at a time."""
 
 Matrix = NDArray[np.int8]
 Points = NDArray[np.float64]
@@ -32,16 +33,18 @@ Labels = NDArray[np.intp]
 
 @dataclass(frozen=True, slots=True)
 class Groups:
-    """Which group each participant is of: 0 the largest; -1 for who answered too little."""
+    """A clustering result. `of` gives each participant's group: 0 is the largest, -1 means too few answers."""
 
     of: Labels
     sizes: tuple[int, ...]
     silhouettes: dict[int, float]
-    """Of each number of groups that was tried, before small ones were joined."""
+    """Silhouette score for each number of groups tried, before small groups were merged."""
 
 
 def find(matrix: Matrix, smallest: int = SMALLEST) -> Groups:
-    """Put participants into groups; one group where nothing tells them apart."""
+    """Cluster the matrix's participants into groups of at least `smallest`; a single group if nothing separates
+    them.
+    """
     answered = matrix != MISSING
     enough = answered.sum(axis=1) >= min(ENOUGH, max(1, int(answered.any(axis=0).sum())))
     rows = np.flatnonzero(enough)
@@ -57,7 +60,9 @@ def find(matrix: Matrix, smallest: int = SMALLEST) -> Groups:
 
 
 def filled(matrix: Matrix) -> Points:
-    """The answers as numbers: statements nobody answered left out, what one did not answer its mean."""
+    """Return the answers as floats, dropping unanswered statements and filling other gaps with the statement's
+    mean.
+    """
     answered = matrix != MISSING
     kept = answered.any(axis=0)
     values, there = matrix[:, kept].astype(np.float64), answered[:, kept]
@@ -66,7 +71,7 @@ def filled(matrix: Matrix) -> Points:
 
 
 def components(values: Points, n: int = 2) -> Points:
-    """Coordinates on the first `n` principal components; each component's largest weight is positive."""
+    """Project rows onto the first `n` principal components, each signed so that its largest weight is positive."""
     centred = values - values.mean(axis=0)
     _, _, weights = np.linalg.svd(centred, full_matrices=False)
     weights = weights[:n]
@@ -79,7 +84,9 @@ def components(values: Points, n: int = 2) -> Points:
 
 
 def cluster(points: Points) -> tuple[Labels, dict[int, float]]:
-    """K-means for each k from 2 to 5; the k whose silhouette is largest, the smaller of equal ones."""
+    """Run k-means for k from 2 to 5; return the labels with the best silhouette (lowest k on a tie) and each k's
+    score.
+    """
     distinct = len(np.unique(points.round(9), axis=0))
     tried = {k: k_means(points, k) for k in range(2, min(MOST_GROUPS, distinct, len(points) - 1) + 1)}
     if not tried:
@@ -90,7 +97,7 @@ def cluster(points: Points) -> tuple[Labels, dict[int, float]]:
 
 
 def k_means(points: Points, k: int) -> Labels:
-    """The tightest of several runs, each from its own fixed start (Lloyd's rounds until nothing moves)."""
+    """Return the labels of the lowest-inertia run of Lloyd's algorithm among several deterministic starts."""
     best: Labels | None = None
     least = np.inf
     for centres in _starts(points, k):
@@ -102,7 +109,7 @@ def k_means(points: Points, k: int) -> Labels:
 
 
 def _starts(points: Points, k: int) -> Iterator[Points]:
-    """Farthest first, then k-means++ (far points likelier) by a generator with a fixed seed."""
+    """Yield sets of initial centres: one by farthest-first traversal, the rest by k-means++ with a fixed seed."""
     first = int(_squares(points, points.mean(axis=0)[None])[:, 0].argmax())
     yield _spread(points, k, first, None)
     generator = np.random.default_rng(SEED + k)
@@ -145,7 +152,7 @@ def _squares(points: Points, centres: Points) -> Points:
 
 
 def silhouettes(points: Points, labellings: list[Labels]) -> list[float]:
-    """The mean silhouette (Rousseeuw 1987) of each labelling, every distance figured once."""
+    """Return the mean silhouette score (Rousseeuw 1987) of each labelling, computing the distances only once."""
     sums = [np.zeros((len(points), int(labels.max()) + 1)) for labels in labellings]
     members = [np.eye(int(labels.max()) + 1)[labels] for labels in labellings]
     for start in range(0, len(points), BLOCK):
@@ -168,7 +175,7 @@ def _silhouette(sums: Points, labels: Labels) -> float:
 
 
 def joined(points: Points, labels: Labels, smallest: int) -> Labels:
-    """Groups under `smallest` counted with the nearest one, the smallest first, until none is left."""
+    """Return the labels after merging each group under `smallest` members into its nearest one, smallest first."""
     labels = labels.copy()
     while True:
         there, sizes = np.unique(labels, return_counts=True)
@@ -182,7 +189,7 @@ def joined(points: Points, labels: Labels, smallest: int) -> Labels:
 
 
 def numbered(points: Points, labels: Labels) -> Labels:
-    """Groups numbered by size, the largest first; of equal ones, by where they lie."""
+    """Return the labels renumbered by descending group size, with ties broken by centre position."""
     there, sizes = np.unique(labels, return_counts=True)
     centres = [points[labels == one].mean(axis=0).round(9) for one in there]
     order = sorted(range(len(there)), key=lambda n: (-sizes[n], *centres[n]))

@@ -1,4 +1,7 @@
-"""The picture of the groups: circles as large as the groups, side by side. Where they lie says nothing. Pure."""
+"""Pure layout of the opinion groups diagram: circles side by side, sized by group.
+
+Their positions carry no meaning.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ from math import sqrt
 from micro_projects.kernel.refusal import N_
 
 NAMES = (N_("甲组"), N_("乙组"), N_("丙组"), N_("丁组"), N_("戊组"))
-"""What groups are called, the largest first."""
+"""Group names, largest group first."""
 WIDTH = 640
 TALLEST = 200
 GAP = 16
@@ -17,7 +20,7 @@ GAP = 16
 
 @dataclass(frozen=True, slots=True)
 class Circle:
-    """One group: its area is its share of all."""
+    """One group's circle, with area proportional to its size."""
 
     name: str
     size: int
@@ -27,7 +30,7 @@ class Circle:
 
 @dataclass(frozen=True, slots=True)
 class Picture:
-    """All of them, in a frame of this width and height; circles stand on one middle line."""
+    """The diagram's dimensions and circles, which share one horizontal centre line."""
 
     width: int
     height: int
@@ -35,7 +38,7 @@ class Picture:
 
 
 def picture(sizes: Sequence[int]) -> Picture:
-    """Circles whose areas are in proportion to the sizes, as large as the frame allows."""
+    """Lay out one circle per group, with areas proportional to `sizes` and scaled to fit the diagram."""
     roots = [sqrt(size) for size in sizes]
     space = WIDTH - GAP * (len(sizes) - 1)
     scale = min(space / (2 * sum(roots)), TALLEST / (2 * max(roots))) if roots else 0.0

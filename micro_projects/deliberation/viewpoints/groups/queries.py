@@ -1,4 +1,4 @@
-"""The answers of a conversation as a matrix: read by the clock and by doctor, by no page."""
+"""Load a survey's answers as a matrix, for the scheduler and the `doctor` command. Pages must not use it."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from micro_projects.deliberation.viewpoints.models import (
 )
 from micro_projects.extensions import db
 
-if TYPE_CHECKING:  # numpy is loaded when there are groups, not by every start
+if TYPE_CHECKING:  # import NumPy only when groups are needed
     from micro_projects.deliberation.viewpoints.groups.grouping import Matrix
 
 
 class Answers(NamedTuple):
-    """Who (roll entries while open, random keys after closing), the statements' numbers, what they answered."""
+    """An answer matrix with its row keys (roll entry ids, or random keys after closing) and its statement numbers."""
 
     who: list[int] | list[bytes]
     numbers: list[int]
@@ -32,7 +32,7 @@ class Answers(NamedTuple):
 
 
 def of_open(conversation_id: int) -> Answers:
-    """While a conversation is open."""
+    """Return an open survey's answer matrix, with one row per roll entry."""
     rows = db.session.execute(
         select(Stance.entry_id, Stance.statement_id, Stance.value).where(
             Stance.conversation_id == conversation_id
@@ -42,8 +42,11 @@ def of_open(conversation_id: int) -> Answers:
 
 
 def but_the_last(conversation_id: int, few: int) -> Answers:
-    """The same without the `few` who came last: whenever it closes, its last result has so many people more."""
-    answers = of_open(conversation_id)  # first: who comes meanwhile is left out anyway
+    """Return an open survey's answer matrix without its `few` most recent participants.
+
+    The final result then always adds at least that many people, so comparing results exposes nobody.
+    """
+    answers = of_open(conversation_id)  # read first, so that concurrent newcomers are left out too
     came = (
         select(func.coalesce(JournalEntry.on_behalf_of, JournalEntry.person_id))
         .where(JournalEntry.subject_id == conversation_id, JournalEntry.act == "conversation.answer")
@@ -56,7 +59,7 @@ def but_the_last(conversation_id: int, few: int) -> Answers:
 
 
 def of_closed(conversation_id: int) -> Answers:
-    """After closing: the same answers, nobody's."""
+    """Return a closed survey's anonymised answer matrix, with one row per random key."""
     rows = db.session.execute(
         select(StanceKept.key, StanceKept.statement_id, StanceKept.value).where(
             StanceKept.conversation_id == conversation_id
@@ -66,7 +69,10 @@ def of_closed(conversation_id: int) -> Answers:
 
 
 def _put_together(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answers:
-    """Hidden statements are left out; whoever answered only those took part all the same."""
+    """Build `Answers` from (key, statement id, value) rows.
+
+    Hidden statements are dropped, but their respondents are not.
+    """
     import numpy as np
 
     from micro_projects.deliberation.viewpoints.groups.grouping import MISSING
@@ -91,18 +97,18 @@ def _shown(conversation_id: int) -> Sequence[Row[int, int]]:
 
 
 def numbers(conversation_id: int) -> tuple[int, ...]:
-    """Of the statements that count now."""
+    """Return the numbers of a survey's statements that are not hidden, in order."""
     return tuple(row[1] for row in _shown(conversation_id))
 
 
 def version(conversation_id: int) -> int:
-    """The version of the answers now."""
+    """Return the current version of a survey's answers, which grows with every new or changed answer."""
     query = select(Conversation.answers).where(Conversation.id == conversation_id)
     return db.session.scalars(query).one()
 
 
 def clusters(place_id: int) -> dict[int, int]:
-    """The group of each roll entry in the community's newest open conversation that has groups; for no page."""
+    """Return each roll entry's opinion group in the community's latest open, grouped survey. Never display it."""
     newest = (
         select(func.max(Conversation.id))
         .join(SubjectRow, SubjectRow.id == Conversation.id)
@@ -118,7 +124,10 @@ def clusters(place_id: int) -> dict[int, int]:
 
 
 def people_in(place_id: int, ids: Sequence[int]) -> dict[int, int]:
-    """The same by person: for packages that weigh arguments, never for a page."""
+    """Return these people's opinion groups in the community's latest open survey, keyed by person id.
+
+    Never display it.
+    """
     groups = clusters(place_id)
     query = select(RollEntry.id, RollEntry.person_id).where(
         RollEntry.place_id == place_id, RollEntry.person_id.in_(ids)

@@ -1,8 +1,8 @@
-"""What groups of opinion stand for, and what joins them. Pure functions of counts.
+"""Pure statistics on opinion groups: statements typical of each, consensus statements and small-count suppression.
 
-Counts are groups × statements × (agree, disagree, pass). A group's share is smoothed, (n + 1) / (answers + 2), so that
-three answers do not weigh like three hundred. Whether a share is more than half, or more than elsewhere, is a test of
-one or two proportions at 90 %, as Polis does (docs/decisions/opinion-groups.md).
+Counts have the shape groups x statements x (agree, disagree, pass). Shares are smoothed as (n + 1) / (answers + 2),
+so that three answers do not weigh like three hundred. As in Polis, significance is a one- or two-proportion z-test
+at 90%.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from math import prod, sqrt
 from typing import TYPE_CHECKING, TypeAlias
 
-if TYPE_CHECKING:  # numpy is loaded when there are groups, not by every start
+if TYPE_CHECKING:  # import NumPy only when groups are needed
     import numpy as np
     from numpy.typing import NDArray
 
@@ -20,17 +20,17 @@ if TYPE_CHECKING:  # numpy is loaded when there are groups, not by every start
 Counts: TypeAlias = "NDArray[np.int64]"
 AGREED, DISAGREED = 0, 1
 SURE = 1.2816
-"""z of a one-sided test at 90 %."""
+"""Critical z value of a one-sided test at 90%."""
 MOST_SHOWN = 5
 JOINS_FROM = 0.6
-"""Every group's smoothed share, for a statement to be said to join them."""
+"""Minimum smoothed share, in every group, for a statement to count as consensus."""
 FEWEST = 5
-"""A count of fewer people is not shown."""
+"""Counts below this are never shown."""
 
 
 @dataclass(frozen=True, slots=True)
 class Shared:
-    """A statement that joins all groups: which, on which side, how strongly (product of the groups' shares)."""
+    """A consensus statement: its index, the side all groups take, and its score (the product of their shares)."""
 
     statement: int
     side: int
@@ -39,7 +39,7 @@ class Shared:
 
 @dataclass(frozen=True, slots=True)
 class Typical:
-    """A statement that tells one group from the others: more of it agree (or disagree) than elsewhere."""
+    """A statement that distinguishes one group, which agrees or disagrees with it more than the others do."""
 
     statement: int
     side: int
@@ -47,7 +47,7 @@ class Typical:
 
 
 def counts(matrix: Matrix, of: Labels, groups: int) -> Counts:
-    """How many of each group answered each statement how; who is in no group is not counted."""
+    """Count answers by group, statement and choice (agree, disagree, pass), ignoring ungrouped participants."""
     import numpy as np
 
     from micro_projects.deliberation.viewpoints.groups.grouping import AGREE, DISAGREE, PASS
@@ -58,17 +58,17 @@ def counts(matrix: Matrix, of: Labels, groups: int) -> Counts:
 
 
 def share(n: int, answers: int) -> float:
-    """The smoothed probability: a half where nobody answered."""
+    """Return the Laplace-smoothed proportion of `n` in `answers`; 0.5 if there are no answers."""
     return (n + 1) / (answers + 2)
 
 
 def more_than_half(n: int, answers: int) -> float:
-    """z of one proportion against a half."""
+    """Return the z-score for the proportion of `n` in `answers` exceeding one half, with add-one smoothing."""
     return 2 * sqrt(answers + 1) * ((n + 1) / (answers + 1) - 0.5)
 
 
 def more_than_elsewhere(n: int, answers: int, other_n: int, other_answers: int) -> float:
-    """z of two proportions, pooled; one added everywhere."""
+    """Return the pooled two-proportion z-score for a group's share exceeding the others', with add-one smoothing."""
     mine, elsewhere = answers + 1, other_answers + 1
     pooled = (n + 1 + other_n + 1) / (mine + elsewhere)
     if pooled >= 1:
@@ -78,7 +78,9 @@ def more_than_elsewhere(n: int, answers: int, other_n: int, other_answers: int) 
 
 
 def shared(table: Counts) -> list[Shared]:
-    """Statements that join the groups, the strongest first: in each group a clear majority is on the same side."""
+    """Return the consensus statements, on which a clear majority of every group takes the same side, strongest
+    first.
+    """
     found = []
     for statement in range(table.shape[1]):
         answered = [int(table[group, statement].sum()) for group in range(len(table))]
@@ -90,7 +92,11 @@ def shared(table: Counts) -> list[Shared]:
 
 
 def typical(table: Counts) -> list[list[Typical]]:
-    """For each group what it stands for, at most five: surely more than half, and surely more than elsewhere."""
+    """Return up to five typical statements per group: significantly above half, and above the other groups' share.
+
+    A group with none gets its best non-significant candidate, if any. The result is empty for fewer than two
+    groups.
+    """
     return [_typical(table, group) for group in range(len(table))] if len(table) > 1 else []
 
 
@@ -112,20 +118,20 @@ def _typical(table: Counts, group: int) -> list[Typical]:
             elif half > 0 and apart > 0 and (best is None or one.score > best.score):
                 best = one
     kept = sorted(sure, key=lambda one: (-one.score, one.statement))[:MOST_SHOWN]
-    kept.sort(key=lambda one: one.side)  # what a group wants is read before what it does not
+    kept.sort(key=lambda one: one.side)  # list agreements before disagreements
     return kept or ([best] if best else [])
 
 
 def spread(table: Counts) -> list[float]:
-    """How far the groups' shares of agreement lie apart, of each statement."""
+    """Return, for each statement, the range of the groups' smoothed shares of agreement."""
     shares = (table[:, :, AGREED] + 1) / (table.sum(axis=2) + 2)
     return [float(x) for x in shares.max(axis=0) - shares.min(axis=0)] if len(table) else []
 
 
 def cells(row: list[int]) -> list[int | None]:
-    """One answer to one statement, by group, as it may be shown beside its total.
+    """Return per-group counts with those under five replaced by None.
 
-    A count under five is left out; where only one is, the next smallest as well, or the total would tell it.
+    If only one is suppressed, the next smallest is too, so that the total does not reveal it.
     """
     hidden = {n for n, count in enumerate(row) if count < FEWEST}
     if len(hidden) == 1 and len(row) > 1:
@@ -134,5 +140,5 @@ def cells(row: list[int]) -> list[int | None]:
 
 
 def total(row: list[int]) -> int | None:
-    """The total of a row, where it is not too few itself."""
+    """Return the sum of per-group counts, or None if it is too small to show."""
     return sum(row) if sum(row) >= FEWEST else None

@@ -1,4 +1,4 @@
-"""A result of grouping: what is kept of it, shown of it, published of it. Pure."""
+"""Pure functions that compute, serialise, display and publish a survey's grouping result."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.deliberation.viewpoints.groups import representing
 from micro_projects.deliberation.viewpoints.groups.representing import Counts
 from micro_projects.kernel import canonical
 
-if TYPE_CHECKING:  # numpy is loaded when there are groups, not by every start
+if TYPE_CHECKING:  # import NumPy only when groups are needed
     from micro_projects.deliberation.viewpoints.groups.grouping import Labels, Matrix
 
 SIDE_CODES = ("agree", "disagree")
@@ -21,7 +21,9 @@ ANSWER_CODES = ("agree", "disagree", "pass")
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """Counts by group, statement and answer; `numbers` are the statements', `left_out` answered too little."""
+    """A grouping result: statement `numbers`, group `sizes`, the number `left_out` for too few answers, and the
+    counts.
+    """
 
     numbers: tuple[int, ...]
     sizes: tuple[int, ...]
@@ -30,12 +32,12 @@ class Result:
 
     @property
     def participants(self) -> int:
-        """Everybody who took part."""
+        """Total number of participants, grouped or not."""
         return sum(self.sizes) + self.left_out
 
 
 def figure(matrix: Matrix, numbers: Sequence[int]) -> tuple[Result, Labels]:
-    """Find the groups; the result, and each participant's group (which goes to that participant only)."""
+    """Cluster an answer matrix; return the aggregate result and each participant's group, which only they may see."""
     from micro_projects.deliberation.viewpoints.groups import grouping
 
     groups = grouping.find(matrix)
@@ -45,7 +47,7 @@ def figure(matrix: Matrix, numbers: Sequence[int]) -> tuple[Result, Labels]:
 
 
 def kept(result: Result) -> str:
-    """As a table keeps it."""
+    """Serialise a grouping result as canonical JSON for storage."""
     return canonical.dump(
         {
             "left_out": result.left_out,
@@ -57,7 +59,7 @@ def kept(result: Result) -> str:
 
 
 def read(content: str) -> Result:
-    """From a table."""
+    """Parse a grouping result from its stored JSON."""
     import numpy as np
 
     known = json.loads(content)
@@ -67,18 +69,18 @@ def read(content: str) -> Result:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A statement in a list of the page: which, the side it is on, and the share of it in tenths."""
+    """A statement in a list on the results page, with the side taken and that side's share in tenths."""
 
     number: int
     side: str
     tenths: int
     elsewhere: int = 0
-    """Among all others together, in tenths."""
+    """The same side's share among all other groups, in tenths."""
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A statement in the table: each answer by group and in all, None where it is too few to be shown."""
+    """A statement's row in the results table: counts per group and in total, with None where suppressed."""
 
     number: int
     cells: dict[str, list[int | None]]
@@ -87,7 +89,7 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """What a page may show of a result: nothing that tells of one person."""
+    """The parts of a result that may be displayed without revealing any individual's answers."""
 
     sizes: tuple[int, ...]
     left_out: int
@@ -97,7 +99,9 @@ class Shown:
 
 
 def shown(result: Result) -> Shown:
-    """Lists in the order they are read: what joins, what each group stands for, the table by what tells apart."""
+    """Prepare a result for display: consensus statements, each group's typical ones, and a table, most divisive
+    first.
+    """
     table = result.table
     everybody = table.sum(axis=0)
 
@@ -147,7 +151,9 @@ def _row(result: Result, statement: int) -> Row:
 
 
 def published(result: Result) -> dict[str, canonical.Value]:
-    """Group sizes and counts for the log, small ones left out; nothing where too few took part."""
+    """Return a result's group sizes and counts as log facts, with small counts suppressed; empty lists if too few
+    took part.
+    """
     few = rules.missing(result.participants) > 0 or sum(result.sizes) < representing.FEWEST
     rows = [] if few else sorted(shown(result).rows, key=lambda row: row.number)
     return {
