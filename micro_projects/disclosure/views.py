@@ -1,4 +1,4 @@
-"""A notice's page, its machine and print forms, a place's list, and what a worker reports of it."""
+"""Routes for notices: the page, its JSON, an area's list, and workers' posting and letter box reports."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/notices/<code>")
 @allow("notice.read")
 def notice(code: str) -> Any:
-    """One notice: what it says, until when, how to object, what it holds."""
+    """Show a notice with its content, deadline, objections and held subjects."""
     at = now()
     posted = page_queries.posted(code)
     subjects = queries.subjects(posted.notice.id)
@@ -81,7 +81,7 @@ def notice(code: str) -> Any:
 @bp.get("/notices/<code>.json")
 @allow("notice.read")
 def notice_json(code: str) -> Any:
-    """A notice for a program: its entry, its facts, its period."""
+    """Return a notice's log entry, facts and period as JSON."""
     posted = page_queries.posted(code)
     one = posted.notice
     return jsonify(
@@ -101,7 +101,7 @@ def notice_json(code: str) -> Any:
 @bp.get("/c/<place>/notices")
 @allow("notice.read")
 def of_place(place: str) -> Any:
-    """A place's notices: those open to objections first."""
+    """Show an area's notices, with those open to objections first."""
     found = places.place(place)
     rank, _, number = paging.after().partition("-")
     last = parse_integer(number)
@@ -116,14 +116,14 @@ def of_place(place: str) -> Any:
 @bp.get("/notices/<code>/report")
 @allow("notice.report_posted")
 def report_form(code: str) -> Any:
-    """The form on which a worker reports the sheet hung."""
+    """Show the form on which a worker reports posting a notice on a board."""
     return _report_page(queries.notice(code), ReportPosted())
 
 
 @bp.post("/notices/<code>/report")
 @allow("notice.report_posted")
 def report(code: str) -> Any:
-    """The sheet hangs on a board."""
+    """Record that a notice was posted on a board, with the uploaded photo."""
     one, form = queries.notice(code), ReportPosted()
 
     def do(at: datetime) -> None:
@@ -170,7 +170,7 @@ def _report_page(one: Any, form: ReportPosted, refused: Refused | None = None) -
 @bp.post("/notices/<code>/letter-box")
 @allow("notice.confirm_letter_box")
 def letter_box(code: str) -> Any:
-    """The letter box was emptied after the last day."""
+    """Record that a worker checked the letter box after the notice ended."""
     one = queries.notice(code)
     with begin_write() as at:
         actions.confirm_letter_box(get_actor(), one, at)

@@ -1,1 +1,5 @@
-"""Checking it all from outside: evidence bundles, the verifier, witnesses."""
+"""Independent verification of what was published, without trusting the server.
+
+`evidence` builds evidence bundles, `verifying` checks them and `witnessing` cosigns the log. Start with
+`verifying/command.py`.
+"""

@@ -1,4 +1,4 @@
-"""Open data: its pages for people and its files for programs."""
+"""Routes for the open data pages and files."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ FILES = (
     "open_data.notices_calendar",
     "open_data.sessions_calendar",
 )
-"""Answers for programs: any page of the web may read them."""
+"""The endpoints that allow cross-origin requests."""
 
 
 @bp.get("/open-data")
 @allow("open_data.read")
 def index() -> Any:
-    """Every community and year of which something is disclosed; with ``?place=`` one community's."""
+    """List the communities and years that have open data; `?place=` selects one community."""
     only = places.community(request.args["place"]) if request.args.get("place") else None
     return render_template("disclosure/open_data/index.html", **pages.index(only))
 
@@ -40,21 +40,21 @@ def index() -> Any:
 @bp.get("/open-data/<place>/<int:year>")
 @allow("open_data.read")
 def cycle(place: str, year: int) -> Any:
-    """The files of one cycle: what is in each, how large, under what licence."""
+    """Show a cycle's data files with their descriptions, sizes and licence."""
     return render_template("disclosure/open_data/cycle.html", **pages.cycle(places.community(place), year))
 
 
 @bp.get("/open-data/<place>/<int:year>/<name>")
 @allow("open_data.read")
 def file(place: str, year: int, name: str) -> Any:
-    """One file of a cycle."""
+    """Serve one of a cycle's data files."""
     return _sent(place, year, name)
 
 
 @bp.get("/open-data/<place>/<int:year>/rounds/<name>")
 @allow("open_data.read")
 def round_file(place: str, year: int, name: str) -> Any:
-    """The ballots and the result of one round, once they are disclosed with D3."""
+    """Serve a round's ballot or result file, once it is published with notice D3."""
     return _sent(place, year, f"rounds/{name}")
 
 
@@ -67,7 +67,7 @@ def _sent(place: str, year: int, name: str) -> Response:
 @bp.get("/open-data/firms.<ending>")
 @allow("open_data.read")
 def firms(ending: str) -> Any:
-    """What each firm was paid in each year, over the whole district."""
+    """Serve the district-wide table of payments per contractor and year."""
     one = kept.firms(require_found(places.district(), NO_FILE), ending)
     return answering.answer(one.body, one.sha256, one.at, f"firms.{ending}")
 
@@ -76,14 +76,14 @@ def firms(ending: str) -> Any:
 @bp.get("/open-data/district.zh.zip", defaults={"words": True})
 @allow("open_data.read")
 def district(words: bool) -> Any:
-    """Every community and year in one archive, sent while it is made."""
+    """Stream a ZIP archive of all communities and years. `words` selects Chinese headings."""
     return wholes.sent(require_found(places.district(), NO_FILE), words)
 
 
 @bp.get("/open-data/catalog.jsonld")
 @allow("open_data.read")
 def catalog() -> Any:
-    """Every data set of the district as a catalogue (DCAT), for portals that collect them."""
+    """Serve the district's DCAT catalogue for open data portals to harvest."""
     one = kept.catalog()
     return answering.answer(one.body, one.sha256, one.at, "catalog.jsonld")
 
@@ -91,21 +91,21 @@ def catalog() -> Any:
 @bp.get("/open-data/dictionary")
 @allow("open_data.read")
 def dictionary() -> Any:
-    """What every column means."""
+    """Show the data dictionary, which describes every column."""
     return render_template("disclosure/open_data/dictionary.html", tables=TABLES.values(), licence=LICENCE)
 
 
 @bp.get("/open-data/dictionary.<ending>")
 @allow("open_data.read")
 def dictionary_as(ending: str) -> Any:
-    """The same as CSV and JSON."""
+    """Serve the data dictionary as CSV or JSON."""
     one = kept.dictionary(ending)
     return answering.answer(one.body, one.sha256, one.at, f"dictionary.{ending}")
 
 
 @bp.after_request
 def options(response: Response) -> Response:
-    """What a browser asks before it reads from another page."""
+    """Add CORS headers to preflight responses for the data file endpoints."""
     if request.method == "OPTIONS" and request.endpoint in FILES:
         answering.for_everybody(response)
     return response

@@ -1,4 +1,4 @@
-"""Answers with the data of a whole district."""
+"""The HTTP response for the district-wide data archive."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ from micro_projects.web.concurrency_limit import Seated
 
 
 def sent(district: Place, in_words: bool) -> Response:
-    """The archive, or 304; refused (404) while nothing is disclosed, (503) while many are being made."""
+    """Return a streamed response with the district's ZIP archive, or 304.
+
+    Raises `Refused` with 404 if nothing is published, or 503 if too many archives are being generated.
+    """
     known = {place.id: place for place in places.communities()}
     states = {
         (known[place].code, year): (known[place], state)
@@ -44,14 +47,14 @@ def sent(district: Place, in_words: bool) -> Response:
 def _made(
     app: Flask, district: Place, cycles: Sequence[Cycle], newest: datetime, in_words: bool
 ) -> Generator[bytes, None, None]:
-    """Made after the request itself is over: nobody's session."""
+    """Yield the archive's chunks in a new application context, because streaming outlives the request."""
     with app.app_context():
         yield from archive(district, cycles, newest, in_words)
 
 
 @cache
 def _program() -> str:
-    """A hash of what makes the files: another version may write another column."""
+    """Return a hash of this package's source for the ETag, because another version may write different files."""
     made = hashlib.sha256()
     for path in sorted(Path(__file__).parent.rglob("*.*")):
         if path.suffix in (".py", ".toml"):

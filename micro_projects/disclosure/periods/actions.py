@@ -1,4 +1,4 @@
-"""Making a notice's period longer: for an outage, holidays, or a sheet that was not hung in time. Never shorter."""
+"""Extend a notice's period for an outage, new holidays or late posting. Periods are never shortened."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ WHY = {
 
 
 def after_outage(by: Actor, notice: Notice, outage: Outage, now: datetime) -> None:
-    """The clock: an outage took part of the period; each working day it touched is added."""
+    """Extend a notice by each working day that an outage touched. Raises `Refused` if the outage is too short."""
     permit(by, "notice.extend", notice.place_id, notice.path)
     calendar = places.edition(notice.calendar_version)
     assert notice.ends_at is not None
@@ -51,7 +51,7 @@ def after_outage(by: Actor, notice: Notice, outage: Outage, now: datetime) -> No
 
 
 def after_holidays(by: Actor, notice: Notice, now: datetime) -> None:
-    """The clock: by a later edition of the calendar some of its working days are off; from here that one counts."""
+    """Extend a notice for working days that a new calendar version made holidays, and switch it to that version."""
     permit(by, "notice.extend", notice.place_id, notice.path)
     assert notice.ends_at is not None
     calendar = places.calendar()
@@ -62,8 +62,10 @@ def after_holidays(by: Actor, notice: Notice, now: datetime) -> None:
 
 
 def never_posted(by: Actor, notice: Notice, now: datetime) -> None:
-    """The clock: over, and not on any board, not even for a last whole day. It runs once more, this once: the
-    wait has an end (invariant 14)."""
+    """Rerun the period of a notice that ended after at least a full working day on no board.
+
+    This happens only once, so that the wait is bounded (invariant 14).
+    """
     permit(by, "notice.extend", notice.place_id, notice.path)
     assert notice.ends_at is not None
     require(notice.id in {one.id for one in queries.never_posted(now)}, rules.NOT_LONGER)
@@ -72,7 +74,7 @@ def never_posted(by: Actor, notice: Notice, now: datetime) -> None:
 
 
 def posted(by: Actor, notice: Notice, now: datetime) -> None:
-    """The sheet is hung for the first time: after the first working day, the period runs in full from here."""
+    """Handle a notice's first board posting: if it came after the first working day, restart the period from now."""
     calendar, days = _measure(notice)
     late = now >= rules.posting_deadline(notice.posted_at, calendar)
     if notice.ends_at is None or not late or all(s.released_at for s in notices.subjects(notice.id)):
@@ -83,8 +85,10 @@ def posted(by: Actor, notice: Notice, now: datetime) -> None:
 
 
 def posted_again(by: Actor, notice: Notice, since: datetime, now: datetime) -> None:
-    """Hung again after no sheet of it had hung since `since`: a whole working day, and the period runs in full from
-    here. This once: who tears sheets down again and again cannot hold a thing for ever."""
+    """Restart a notice's period on reposting, if it was on no board for a full working day after `since`.
+
+    This happens only once, so that repeatedly tearing it down cannot block a step forever.
+    """
     calendar, days = _measure(notice)
     if notice.ends_at is None or all(s.released_at for s in notices.subjects(notice.id)):
         return
@@ -120,7 +124,7 @@ def _lengthen(
     notice.gate_confirmed_at = rules.no_sooner(new.gate_confirmed, notice.gate_confirmed_at)
     notice.gate_unconfirmed_at = rules.no_sooner(new.gate_unconfirmed, notice.gate_unconfirmed_at)
     notice.provisional = notice.provisional or new.provisional
-    notice.letter_box_at = None  # the box is looked into after the last day
+    notice.letter_box_at = None  # the box must be checked again after the new last day
     db.session.flush()
     entry = notices.entry_of(notice)
     ref = Subject(entry.subject_kind or "", entry.subject_id or 0)

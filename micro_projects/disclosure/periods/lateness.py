@@ -1,4 +1,4 @@
-"""An outage does not lengthen an office's limit; whatever calls somebody late after one names it."""
+"""Mention a recent outage in log entries that report a missed deadline. Outages do not extend staff deadlines."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 KINDS = ("overdue", "_late")
-"""How the kinds of disclosure end that call somebody late."""
+"""The suffixes of entry kinds that report a missed deadline."""
 AFTER = N_("%(late)s（期限届满前后，系统从%(since)s到%(until)s无法访问。）")
 DURING = N_("%(late)s（期限届满前后，系统从%(since)s起无法访问。）")
 
 
 def outage_before(now: datetime) -> Outage | None:
-    """The longest outage that took as much of the day before `now` as counts on a notice's last day."""
+    """Return the longest outage in the 24 hours before `now`, or None if none reached `COUNTS_ON_LAST_DAY`."""
     since = now - timedelta(days=1)
     recent = db.session.scalars(*_select_outage_before(since))
     taken = {one: rules.taken(one.starts_at, one.ends_at or now, since, now) for one in recent}
@@ -34,7 +34,7 @@ def _select_outage_before(since: datetime) -> Select[Outage]:
 
 
 def with_outage(late: Sentence, outage: Outage | None) -> Sentence:
-    """What calls somebody late, naming that outage."""
+    """Return the missed-deadline message `late` with a note about `outage`, or unchanged if that is None."""
     if outage is None:
         return late
     began = {"moment": outage.starts_at.isoformat()}

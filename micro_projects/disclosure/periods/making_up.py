@@ -1,4 +1,4 @@
-"""What an outage took of a time in which somebody has to act or lose a right, reckoned as for a notice."""
+"""Extend appeal and similar deadlines for outages, by the same rules as notice periods."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from micro_projects.kernel.refusal import Refused, require
 def later_end(
     since: datetime, until: datetime, now: datetime, calendar: Calendar | None = None
 ) -> datetime | None:
-    """Of a time first given from `since` to `until`, whose stored end has come: its new end, if days are still owed.
+    """Return the new end of an expired period from `since` to `until` after adding outage days, or None.
 
-    Refused while an outage that counts lasts. `calendar`: which days count, if not working days.
+    Raises `Refused` while a qualifying outage is ongoing. `calendar` overrides the working-day calendar.
     """
     query = select(Outage).where(or_(Outage.ends_at > since, Outage.ends_at.is_(None)))
     ends = until
@@ -32,18 +32,21 @@ def later_end(
 
 
 def require_none_owed(since: datetime, until: datetime, now: datetime) -> None:
-    """Before somebody is told that such a time is over: refused in other words where it is about to get days."""
+    """Raise `Refused` if an expired period is about to be extended for an outage, instead of reporting it over."""
     require(later_end(since, until, now) is None, rules.DAYS_OWED)
 
 
 def is_owed(since: datetime, days: int, now: datetime) -> bool:
-    """For a page: whether a time of so many working days, whose stored end has come, is about to get more."""
+    """Return whether an expired period of `days` working days from `since` is about to be extended for an outage."""
     try:
         return later_end(since, places.due_after(since, days), now) is not None
-    except Refused:  # the outage lasts
+    except Refused:  # the outage is ongoing
         return True
 
 
 def later_appeal(since: datetime, until: datetime, now: datetime) -> datetime | None:
-    """The same for a time to appeal, `until` counted by the calendar in force: holidays entered since are owed too."""
+    """Return the new end of an expired appeal period, allowing for outages and new holidays, or None.
+
+    `until` must be the original end recomputed with the current calendar.
+    """
     return later_end(since, until, now) or (until if until > now else None)

@@ -1,4 +1,4 @@
-"""Periods made longer: each with why, by how much, and its entry in the log."""
+"""The table of notice period extensions."""
 
 from datetime import datetime
 
@@ -14,7 +14,7 @@ _ONCE = text("reason NOT IN ('outage', 'calendar')")
 
 
 class NoticeExtension(Base):
-    """One time a notice's period was made longer."""
+    """One extension of a notice's period, with its reason."""
 
     __tablename__ = "notice_extension"
     __table_args__ = (
@@ -37,13 +37,13 @@ class NoticeExtension(Base):
     reason: Mapped[str]
     outage_id: Mapped[int | None] = mapped_column(ForeignKey("outage.id"), index=True)
     ended_at: Mapped[datetime]
-    """When the period would have ended."""
+    """The period's end before this extension."""
     ends_at: Mapped[datetime]
     at: Mapped[datetime]
 
 
 append_only("notice_extension")
-# A period only ever grows, and never without the row that says why.
+# A period can only grow, and only with a matching `notice_extension` row.
 add_check_trigger(
     "notice_lengthens",
     "notice",

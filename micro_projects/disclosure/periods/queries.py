@@ -1,4 +1,4 @@
-"""Which periods have to become longer, and which did."""
+"""Queries for notices that were extended or are due an extension."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.extensions import db
 
 
 def of_notice(notice_id: int) -> Sequence[NoticeExtension]:
-    """Each time a notice's period was made longer, oldest first."""
+    """Return a notice's extensions, oldest first."""
     return db.session.scalars(*_of_notice(notice_id)).all()
 
 
@@ -37,14 +37,14 @@ def _of_notice(notice_id: int) -> Select[NoticeExtension]:
 
 
 class Owed(NamedTuple):
-    """A notice that an outage fell into, not accounted for yet."""
+    """A notice and an outage that it has not yet been extended for."""
 
     notice: Notice
     outage: Outage
 
 
 def owed(notice_id: int | None = None) -> Sequence[Owed]:
-    """Outages that make a waiting notice longer: one statement."""
+    """Return the (notice, outage) pairs still due an extension, optionally for one notice, in one query."""
     rows = db.session.execute(*_owed(notice_id, of_one=notice_id is not None))
     return [Owed(row[0], row[1]) for row in rows if _counts(row[0], row[1])]
 
@@ -71,7 +71,7 @@ def _counts(notice: Notice, outage: Outage) -> bool:
 
 
 def unsettled(notice: Notice, now: datetime) -> bool:
-    """Whether an outage still has to make it longer first: one accounted for at the next tick, or one that lasts."""
+    """Return whether an ongoing or not yet compensated outage affects the notice's period."""
     lasting = current_outage()
     assert notice.ends_at is not None
     if lasting and rules.counts(lasting.starts_at, now, notice.posted_at, notice.ends_at):
@@ -80,19 +80,19 @@ def unsettled(notice: Notice, now: datetime) -> bool:
 
 
 def gains_days(notice: Notice, now: datetime) -> bool:
-    """Whether it is unsettled, and one of those that an outage makes longer."""
+    """Return whether the notice is due an outage extension and still holds a subject or an appeal period."""
     if not (notice.ends_at and unsettled(notice, now)):
         return False
     return bool(db.session.scalar(select(Notice.id).where(Notice.id == notice.id, _owed_days())))
 
 
 def seems_over(notice: Notice, now: datetime) -> bool:
-    """Whether its end has come, but is about to be moved by an outage."""
+    """Return whether the notice's end has passed but is about to be extended for an outage."""
     return notice.ends_at is not None and notice.ends_at <= now and gains_days(notice, now)
 
 
 def unaccounted() -> ColumnElement[bool]:
-    """That an `Outage` fell into a `Notice`'s period and added nothing yet: for the statement that reads the notice."""
+    """Return the SQL condition that an `Outage` overlaps a `Notice`'s period and has not been compensated."""
     added = exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.outage_id == Outage.id)
     long = Outage.seconds >= rules.COUNTS_ON_LAST_DAY.total_seconds()
     within = Outage.ends_at.is_(None) | (long & (Outage.ends_at > Notice.posted_at))
@@ -100,14 +100,14 @@ def unaccounted() -> ColumnElement[bool]:
 
 
 def seems_over_after(notice: Notice, outages: Iterable[Outage], now: datetime) -> bool:
-    """`seems_over` for who has read its `unaccounted` outages: no statement unless one of them counts."""
+    """Return `seems_over` for a notice, using its preloaded `unaccounted` outages to avoid a query where possible."""
     since, until = notice.posted_at, notice.ends_at
     lost = until and any(rules.counts(one.starts_at, one.ends_at or now, since, until) for one in outages)
     return bool(lost) and seems_over(notice, now)
 
 
 def select_counted_before() -> Select[Notice]:
-    """Waiting notices counted by an earlier edition, whose last gate still lay ahead when the newest came."""
+    """Return a query for pending notices that use an old calendar version and were unfinished when it changed."""
     newest = select(CalendarVersion).order_by(CalendarVersion.id.desc()).limit(1)
     came = newest.with_only_columns(CalendarVersion.made_at).scalar_subquery()
     return select(Notice).where(
@@ -118,7 +118,7 @@ def select_counted_before() -> Select[Notice]:
 
 
 def over_holidays() -> Sequence[Notice]:
-    """Those of them with a working day that has become a day off: two statements."""
+    """Return the pending notices with a working day that has since become a holiday, in two queries."""
     calendar = places.calendar()
     return [
         one
@@ -129,12 +129,12 @@ def over_holidays() -> Sequence[Notice]:
 
 
 def never_posted(now: datetime) -> Sequence[Notice]:
-    """Notices over that hung nowhere for the last whole working day, and not made longer for it: one statement."""
+    """Return the ended notices that were on no board for their last working day and are due an extension for it."""
     return [row[0] for row in db.session.execute(select_never_posted(now)) if _whole(row[0], row[1])]
 
 
 def runs_again(notice: Notice, now: datetime) -> bool:
-    """Whether it is one of them."""
+    """Return whether an ended notice is due an extension for having been on no board."""
     row = db.session.execute(*_never_posted(notice.id, now)).first()
     return row is not None and _whole(row[0], row[1])
 
@@ -145,7 +145,7 @@ def _never_posted(notice_id: int, now: datetime) -> Select[Notice, datetime]:
 
 
 def select_never_posted(now: Moment) -> Select[Notice, datetime]:
-    """Notices over that hang nowhere, not made longer for it; since when."""
+    """Return a query for (notice, unposted since) of ended notices on no board and not yet extended for that."""
     fell = down_queries.last_fell()
     return (
         select(Notice, func.coalesce(fell.c.at, Notice.posted_at, type_=UtcDateTime()))
@@ -166,7 +166,7 @@ def _whole(notice: Notice, since: datetime) -> bool:
 
 
 def lengthened(notice_id: int, reason: str) -> bool:
-    """Whether a notice was made longer for a reason before."""
+    """Return whether a notice has already been extended for `reason`."""
     query = select(NoticeExtension.id).where(
         NoticeExtension.notice_id == notice_id, NoticeExtension.reason == reason
     )
@@ -174,7 +174,7 @@ def lengthened(notice_id: int, reason: str) -> bool:
 
 
 def reported(notice_id: int) -> bool:
-    """Whether the sheet was reported hung."""
+    """Return whether a notice has ever been reported as posted on a board."""
     return db.session.scalar(select(PostingReport.id).where(PostingReport.notice_id == notice_id)) is not None
 
 
@@ -183,7 +183,7 @@ def _waiting() -> ColumnElement[bool]:
 
 
 def _owed_days() -> ColumnElement[bool]:
-    """That outages and holidays count for a `Notice`: it holds something back, or a time to appeal ends with it."""
+    """Return the SQL condition that a `Notice` can be extended: it holds a subject or sets an appeal deadline."""
     appealable: Select[int] = disclosure_hooks.select_appealable_notices()
     return Notice.id.in_(union_all(_holding(), appealable.correlate(None)))
 

@@ -1,4 +1,4 @@
-"""When a notice's period becomes longer, and by how much. Pure. All figures here are *our default*."""
+"""Pure rules for when and by how much a notice period is extended. All thresholds are this project's defaults."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from micro_projects.kernel.refusal import N_, Refusal
 REASONS = ("outage", "unposted", "posted_late", "taken_down", "calendar")
 
 NOTICED_AFTER = timedelta(minutes=5)
-"""Pages not served for so long are an outage; a restart is none."""
+"""The downtime that counts as an outage; long enough to ignore a restart."""
 COUNTS_FROM = timedelta(hours=2)
-"""An outage that takes so much of a period makes it longer (our default)."""
+"""The minimum overlap between an outage and a period that extends the period."""
 COUNTS_ON_LAST_DAY = timedelta(minutes=15)
-"""On the period's last day already this much does: people object at the last minute (our default)."""
+"""The lower threshold on a period's last day, because people object at the last minute."""
 
 NOT_ALONE = Refusal(
     "outage_open",
@@ -38,7 +38,7 @@ NOT_LONGER = Refusal("not_longer", N_("公示期不会因此变长。"), N_("公
 
 @dataclass(frozen=True, slots=True)
 class Lengthened:
-    """A period's new end, and the times its gate may open."""
+    """An extended period's new end and release times."""
 
     ends: datetime
     gate_confirmed: datetime
@@ -47,12 +47,12 @@ class Lengthened:
 
 
 def taken(starts: datetime, ends: datetime, posted_at: datetime, ends_at: datetime) -> timedelta:
-    """How much of a period (half-open) an outage took."""
+    """Return the overlap between an outage (`starts` to `ends`) and a period (`posted_at` to `ends_at`)."""
     return max(min(ends, ends_at) - max(starts, posted_at), timedelta(0))
 
 
 def counts(starts: datetime, ends: datetime, posted_at: datetime, ends_at: datetime) -> bool:
-    """Whether an outage makes a period longer."""
+    """Return whether an outage (`starts` to `ends`) overlaps a period enough to extend it."""
     last_day = max(ends_at - timedelta(days=1), posted_at)
     return (
         taken(starts, ends, posted_at, ends_at) >= COUNTS_FROM
@@ -63,7 +63,7 @@ def counts(starts: datetime, ends: datetime, posted_at: datetime, ends_at: datet
 def lost_days(
     starts: datetime, ends: datetime, posted_at: datetime, ends_at: datetime, calendar: Calendar
 ) -> int:
-    """By how many working days: each one the outage touched in the period, one at least."""
+    """Return how many of a period's working days an outage touched, with a minimum of 1."""
     first = _day(max(starts, posted_at), calendar)
     last = _day(min(ends, ends_at) - timedelta.resolution, calendar)
     touched = (first + timedelta(days=n) for n in range((last - first).days + 1))
@@ -73,13 +73,16 @@ def lost_days(
 def after_outage(
     starts: datetime, ends: datetime, posted_at: datetime, ends_at: datetime, calendar: Calendar
 ) -> Lengthened:
-    """The lost days are added once pages are served again; the day they come back counts if that is by noon."""
+    """Return the period extended by the working days lost to an outage.
+
+    The days are added after service resumes; the day it resumes counts if that is by noon.
+    """
     days = lost_days(starts, ends, posted_at, ends_at, calendar)
     return by_days(max(ends_at, ends - timedelta(hours=12)), days, calendar)
 
 
 def days_off(posted_at: datetime, ends_at: datetime, counted_by: Calendar, calendar: Calendar) -> int:
-    """How many of the working days that a period was counted in are days off by a later edition."""
+    """Return how many of a period's working days in calendar `counted_by` are holidays in the newer `calendar`."""
     first, last = _day(posted_at, calendar), _day(_within(ends_at), calendar)
     return sum(
         first < day <= last and counted_by.is_working_day(day) and not calendar.is_working_day(day)
@@ -90,29 +93,29 @@ def days_off(posted_at: datetime, ends_at: datetime, counted_by: Calendar, calen
 def after_holidays(
     posted_at: datetime, ends_at: datetime, counted_by: Calendar, calendar: Calendar, now: datetime
 ) -> Lengthened:
-    """Each such day is added, as after an outage; a weekend that is worked makes up for none."""
+    """Return the period extended by each working day that became a holiday. New working weekends offset nothing."""
     days = days_off(posted_at, ends_at, counted_by, calendar)
-    told_at = now.replace(microsecond=0)  # as the log states it
+    told_at = now.replace(microsecond=0)  # match the log's precision
     return by_days(max(ends_at, told_at - timedelta(hours=12)), days, replace(calendar, replaced=None))
 
 
 def by_days(ends_at: datetime, days: int, calendar: Calendar) -> Lengthened:
-    """A period that ended at `ends_at` (24:00 of its last day), `days` working days longer."""
+    """Return the period ending at `ends_at` (24:00 on its last day) extended by `days` working days."""
     return _until(calendar_rules.add_working_days(_within(ends_at), days, calendar), calendar)
 
 
 def posting_deadline(published_at: datetime, calendar: Calendar) -> datetime:
-    """The paper notice is on time if it is posted before the first working day after publication ends."""
+    """Return the deadline for posting the paper notice: the end of the first working day after publication."""
     return calendar_rules.add_working_days(published_at, 1, calendar)
 
 
 def from_posting(reported_at: datetime, days: int, calendar: Calendar) -> Lengthened:
-    """The whole period once more, from the day the sheet was hung (that day not counted)."""
+    """Return a full new period of `days` working days, starting the day after the notice was posted on a board."""
     return _until(calendar_rules.notice_period(reported_at, days, calendar).ends, calendar)
 
 
 def no_sooner(gate: datetime, before: datetime | None) -> datetime:
-    """A gate never comes forward, however many weekends a later edition has worked."""
+    """Return the later of the new and previous release times, so that a release is never brought forward."""
     return max(gate, before or gate)
 
 
@@ -126,7 +129,7 @@ def _until(ends: datetime, calendar: Calendar) -> Lengthened:
 
 
 def _within(ends: datetime) -> datetime:
-    """The last instant before a half-open end."""
+    """Return the last instant before an exclusive end time."""
     return ends - timedelta.resolution
 
 

@@ -1,4 +1,4 @@
-"""Whether people could reach the program, noted by the clock; an outage is put in the public log."""
+"""Record uptime heartbeats and outages. Finished outages are published to the log."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ LASTS = N_(
 
 
 def beat(by: Actor, served: bool, now: datetime) -> None:
-    """The clock ticked; `served` says whether a page was served just now. Begins and ends outages.
+    """Record a scheduler heartbeat and whether a page was just `served`, starting or ending an outage as needed.
 
-    Measured from inside this machine: a fault of the network outside is not seen (docs/decisions/uptime.md).
+    The probe runs on this host, so external network faults are not detected.
     """
     permit(by, "uptime.beat", 0, "")
     clock = queries.heartbeat("clock")
@@ -47,7 +47,8 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
         _seen("pages", now)
         if outage is not None:
             _end(outage, now)
-    elif outage is not None and before < outage.found_at + NOTICED_AFTER <= now:  # once, and not for a start
+    # alert once, and not during startup
+    elif outage is not None and before < outage.found_at + NOTICED_AFTER <= now:
         admins = {one.person_id for one in holders(queries.district().path, now, ("admin",))}
         send_notification(
             admins,
@@ -59,12 +60,15 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
 
 
 def in_doubt(now: datetime) -> bool:
-    """Whether pages were seen once, and not of late."""
+    """Return whether pages have been served before, but not within `NOTICED_AFTER`."""
     return _gone(queries.heartbeat("pages"), now)
 
 
 def glance(by: Actor, served: bool, now: datetime) -> None:
-    """A look now and then, where no clockwork runs: the time since the last is no outage when a page comes."""
+    """Record an occasional uptime probe made without the scheduler.
+
+    Unlike `beat`, a successful probe does not count the time since the last one as an outage.
+    """
     permit(by, "uptime.beat", 0, "")
     if served and queries.current_outage() is None:
         _seen("pages", now)

@@ -1,4 +1,4 @@
-"""When people could reach the program: heartbeats, and the outages between them."""
+"""Tables for uptime heartbeats and outages."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class Heartbeat(Base):
-    """When something was last seen working, since it was first: ``clock`` (it ticked), ``pages`` (they were served)."""
+    """When a component was first and last seen working: `clock` (the scheduler) or `pages` (the web server)."""
 
     __tablename__ = "heartbeat"
     __table_args__ = (CheckConstraint("part IN ('clock','pages')", name="part"),)
@@ -21,7 +21,7 @@ class Heartbeat(Base):
 
 
 class Outage(Base):
-    """A time in which nobody was served: from the last page served to the next."""
+    """A period in which no pages were served, from the last successful probe to the next."""
 
     __tablename__ = "outage"
     __table_args__ = (
@@ -33,16 +33,16 @@ class Outage(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     starts_at: Mapped[datetime]
     ends_at: Mapped[datetime | None] = mapped_column(index=True)
-    """None while it lasts."""
+    """None while the outage is ongoing."""
     seconds: Mapped[int | None]
     cause: Mapped[str]
-    """``all``: nothing ran; ``pages``: the clock ticked, pages were not served."""
+    """`all` if nothing was running; `pages` if the scheduler ran but no pages were served."""
     found_at: Mapped[datetime]
 
 
 never_deleted("heartbeat")
 never_deleted("outage")
-# There is one at a time.
+# At most one outage can be ongoing.
 add_check_trigger(
     "outage_one",
     "outage",

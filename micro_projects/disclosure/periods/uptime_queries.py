@@ -1,4 +1,4 @@
-"""Reading heartbeats and outages."""
+"""Queries on heartbeats, outages and notice extensions."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ from micro_projects.disclosure.periods.uptime_models import Heartbeat, Outage
 from micro_projects.extensions import db
 
 MOST_OUTAGES, MOST_EXTENSIONS = 100, 50
-"""The newest, which the page lists."""
+"""How many of each the uptime page lists."""
 
 
 def heartbeat(part: str) -> Heartbeat | None:
-    """When ``clock`` or ``pages`` was last seen."""
+    """Return the heartbeat of `clock` or `pages`, or None if it was never seen."""
     return db.session.get(Heartbeat, part)
 
 
 def current_outage() -> Outage | None:
-    """The outage that lasts."""
+    """Return the ongoing outage, or None."""
     lasting: Outage | None = db.session.scalar(*_current_outage())
     return lasting
 
@@ -36,21 +36,21 @@ def _current_outage() -> Select[Outage]:
 
 
 def district() -> Place:
-    """The root of the tree, under whose log an outage is disclosed."""
+    """Return the top-level area, under which outages are published."""
     return db.session.scalars(select(Place).where(Place.parent_id.is_(None)).order_by(Place.id)).first() or (
         db.session.scalars(select(Place).order_by(Place.id)).one()
     )
 
 
 class Gap(NamedTuple):
-    """An outage as the page lists it, with how many notices it made longer."""
+    """An outage and the number of notices extended because of it."""
 
     outage: Outage
     notices: int
 
 
 def outages(limit: int = MOST_OUTAGES) -> Sequence[Gap]:
-    """Outages, newest first."""
+    """Return the latest outages with their counts of extended notices, newest first."""
     longer = (
         select(func.count()).where(NoticeExtension.outage_id == Outage.id).correlate(Outage).scalar_subquery()
     )
@@ -59,12 +59,12 @@ def outages(limit: int = MOST_OUTAGES) -> Sequence[Gap]:
 
 
 def times_down() -> int:
-    """How many outages there were."""
+    """Return the total number of outages."""
     return db.session.scalar(select(func.count(Outage.id))) or 0
 
 
 class Sum(NamedTuple):
-    """Since when it is measured, when pages were last seen, and how many seconds they were not."""
+    """Uptime totals: when monitoring began, the last successful probe, and the seconds of downtime."""
 
     since: datetime | None
     seen_at: datetime | None
@@ -72,7 +72,7 @@ class Sum(NamedTuple):
 
 
 def total() -> Sum:
-    """Everything measured so far."""
+    """Return the uptime totals since monitoring began."""
     lost = select(func.coalesce(func.sum(Outage.seconds), 0)).scalar_subquery()
     query = select(Heartbeat.since, Heartbeat.seen_at, lost).where(Heartbeat.part == "pages")
     row = db.session.execute(query).first()
@@ -80,14 +80,14 @@ def total() -> Sum:
 
 
 class Extended(NamedTuple):
-    """A notice made longer, for the list."""
+    """A notice extension with the notice's code."""
 
     extension: NoticeExtension
     code: str
 
 
 def extensions(limit: int = MOST_EXTENSIONS) -> Sequence[Extended]:
-    """Periods made longer, newest first."""
+    """Return the latest notice extensions, newest first."""
     query = (
         select(NoticeExtension, Notice.code)
         .join(Notice, Notice.id == NoticeExtension.notice_id)

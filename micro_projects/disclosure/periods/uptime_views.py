@@ -1,4 +1,4 @@
-"""When the program could not be reached, for everybody."""
+"""The public uptime page."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.web.context import now
 @bp.get("/uptime")
 @allow("uptime.read")
 def uptime() -> Any:
-    """Outages, what each did to periods, and how it is measured."""
+    """Show the outages, the notice extensions and how uptime is measured."""
     total, gaps = uptime_queries.total(), uptime_queries.outages()
     extensions = uptime_queries.extensions(uptime_queries.MOST_EXTENSIONS + 1)
     return render_template(
@@ -36,7 +36,7 @@ def uptime() -> Any:
 
 
 def _share(total: uptime_queries.Sum) -> str:
-    """Of the time measured, how much pages were served: in hundredths of a percent, never rounded up."""
+    """Format the uptime as a percentage rounded down to two decimals; empty if nothing was measured."""
     if total.since is None or total.seen_at is None or total.seen_at <= total.since:
         return ""
     whole = (total.seen_at - total.since) // timedelta(seconds=1)

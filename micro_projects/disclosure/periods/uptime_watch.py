@@ -1,4 +1,4 @@
-"""The clockwork's look at the pages: once a minute it asks for one, as a reader would, and notes whether it came."""
+"""The scheduler's uptime probe, which requests the home page once a minute and records the result."""
 
 from __future__ import annotations
 
@@ -15,21 +15,21 @@ from micro_projects.web.transactions import begin_write
 log = logging.getLogger(__name__)
 EVERY = 60.0
 AGAIN = 5.0
-"""Seconds between two looks; sooner while nothing is served, so that an outage ends when it ends."""
+"""Seconds between probes after a failure, short so that the end of an outage is timed accurately."""
 PATIENCE = 10.0
 PAGE = "/"
-"""The home page: it needs a worker, the templates and the database, as every page does."""
+"""The probed URL. Like every page, it needs a worker, the templates and the database."""
 
 
 class Watch:
-    """Looks when it is time to; `port` is where the web listens on this machine."""
+    """A periodic uptime probe of the web server listening on `port` on this host."""
 
     def __init__(self, app: Flask, port: int) -> None:
         self._app, self._port = app, port
         self._next = 0.0
 
     def look(self) -> None:
-        """Look and note it, unless it is too soon. Never fails: the tick that follows matters more."""
+        """Probe the web server and record the result, if a probe is due. Errors are logged so that jobs still run."""
         if time.monotonic() < self._next:
             return
         served = is_served(self._port)
@@ -42,7 +42,7 @@ class Watch:
 
 
 def is_served(port: int) -> bool:
-    """Whether a page comes from the web at `port` of this machine."""
+    """Return whether the local web server on `port` serves the home page with status 200."""
     connection = HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
     try:
         connection.request("GET", PAGE, headers={"User-Agent": "micro-projects-clockwork"})

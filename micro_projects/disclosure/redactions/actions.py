@@ -1,9 +1,8 @@
-"""Withholding what was disclosed: asked by one office, confirmed by another, appealable, then destroyed.
+"""Redact published content: one authority requests it, the other confirms, and anyone may appeal.
 
-At once nobody sees it any more: the part's bytes and salt leave the disclosure and lie sealed until the time for
-appeals is over; then the clock destroys them. The entry, its leaf and every other part stay provable.
-A public photo or document goes the same way; the log never held more of it than a hash.
-A project's is never destroyed: it stays sealed, for auditors.
+On confirmation a part's bytes and salt move to a sealed copy, which the scheduler destroys after the appeal period.
+The entry, its leaf and its other parts remain verifiable. Public photos and documents, of which the log has only
+hashes, are treated alike, except that a project's files stay sealed for auditors and are never destroyed.
 """
 
 from __future__ import annotations
@@ -32,7 +31,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 TEXT = "text"
-"""The part that is the binding sentence; what fills it is sealed along with it."""
+"""The part holding the binding summary. Its message arguments are sealed with it."""
 
 
 def request(
@@ -44,7 +43,11 @@ def request(
     reference: str,
     now: datetime,
 ) -> Redaction:
-    """One office asks that parts of a disclosure, or files (`rules.FILE`), be withheld. Nothing is hidden or public."""
+    """Request the redaction of an entry's parts or files (`rules.FILE`) and return the request.
+
+    Nothing is hidden or published yet. Raises `Refused` if the request is incomplete, a part is missing or cannot
+    be redacted, or another request is pending.
+    """
     permit(by, "redaction.request", entry.place_id, entry.path)
     require(rules.may_be_withheld(entry.kind), rules.NOT_THIS)
     require(ground in rules.GROUNDS, rules.NO_GROUND)
@@ -85,7 +88,7 @@ def request(
 
 
 def named(row: Redaction, name: str) -> RedactionPart:
-    """A part a redaction names, nothing sealed yet."""
+    """Return a new `RedactionPart` row for the part `name`, with nothing sealed yet."""
     return RedactionPart(
         redaction_id=row.id,
         name=name,
@@ -98,7 +101,10 @@ def named(row: Redaction, name: str) -> RedactionPart:
 
 
 def confirm(by: Actor, row: Redaction, log: Log, now: datetime) -> LogEntry:
-    """A second person of the other office confirms: from now on nobody sees it, and a redaction entry says so."""
+    """Confirm a redaction, hide its content and return the log entry that announces it.
+
+    Raises `Refused` unless the actor is a different person from the other authority.
+    """
     permit(by, "redaction.confirm", row.place_id, row.path)
     require(queries.may_confirm(row, by), rules.OTHER_OFFICE)
     rules.MACHINE.target(row.state, "confirm")
@@ -114,7 +120,10 @@ def confirm(by: Actor, row: Redaction, log: Log, now: datetime) -> LogEntry:
 
 
 def hide(row: Redaction) -> None:
-    """Take the parts' bytes and salts out of the disclosure, into the seal; its sheets are not given out any more."""
+    """Move a redaction's parts and salts from the log to the sealed copy, and seal its files.
+
+    The entry's printed notices are no longer served.
+    """
     db.session.flush()
     content = queries.content(row.log_id, row.index)
     for sealed in queries.parts(row.id):
@@ -133,7 +142,7 @@ def hide(row: Redaction) -> None:
 
 
 def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
-    """The entry that says which parts were withheld, on what ground, by which two offices."""
+    """Publish and return the log entry stating which parts were redacted, why and by which authorities."""
     names = [part.name for part in queries.parts(row.id)]
     hashes = [file.sha256.hex() for file in queries.files(row)]
     words = build_message(
@@ -164,14 +173,17 @@ def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
 
 
 def decline(by: Actor, row: Redaction, now: datetime) -> None:
-    """Either office lets the request go: what was disclosed stays public."""
+    """Decline a redaction request, leaving the content public, and notify the requester."""
     permit(by, "redaction.decline", row.place_id, row.path)
     journal.apply_transition(row, rules.MACHINE, "decline", by=by, at=now, code=row.code)
     _tell({row.requested_by} - {by.id}, row, build_message(DECLINED, code=row.code), now)
 
 
 def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
-    """Anybody may ask that it be public again, while the bytes are only sealed."""
+    """Record and publish an appeal against a redaction.
+
+    Raises `Refused` if the appeal period is over, no reason is given or this person already has an open appeal.
+    """
     permit(by, "redaction.appeal", row.place_id, row.path)
     in_time = row.state == "hidden" and row.appeal_until is not None and now < row.appeal_until
     if not in_time and row.state == "hidden" and (since := row.confirmed_at):
@@ -199,7 +211,7 @@ def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
 
 
 def reveal(by: Actor, row: Redaction, now: datetime) -> None:
-    """Somebody who may decide an appeal looks at what is sealed; journalled."""
+    """Authorise an impartial officer to view sealed content for an open appeal, and record it in the audit trail."""
     permit(by, "redaction.reveal", row.place_id, row.path)
     require(queries.open_appeals(row.id) and row.state == "hidden", rules.NO_APPEAL)
     require(not queries.took_part(row, by.id), rules.TOOK_PART)
@@ -207,7 +219,10 @@ def reveal(by: Actor, row: Redaction, now: datetime) -> None:
 
 
 def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> None:
-    """An officer of either office who took no part decides all open appeals at once; upheld: it is public again."""
+    """Decide all open appeals against a redaction, restoring the content if `upheld`.
+
+    Raises `Refused` if none is open or the officer took part in the redaction or an appeal.
+    """
     permit(by, "redaction.decide_appeal", row.place_id, row.path)
     require(not queries.took_part(row, by.id), rules.TOOK_PART)
     waiting = queries.open_appeals(row.id)
@@ -224,7 +239,7 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
 
 
 def restore(by: Actor, row: Redaction, now: datetime) -> None:
-    """Put back exactly what was sealed (the database allows nothing else), and say so: an appeal was upheld."""
+    """Restore a redaction's sealed content to the log and publish that the appeal was upheld."""
     journal.apply_transition(row, rules.MACHINE, "restore", by=by, at=now, code=row.code)
     content = queries.content(row.log_id, row.index)
     for sealed in queries.parts(row.id):
@@ -240,7 +255,7 @@ def restore(by: Actor, row: Redaction, now: datetime) -> None:
 
 
 def lengthen(by: Actor, row: Redaction, now: datetime) -> bool:
-    """The clock, before it destroys: whether an outage or holidays took days to appeal, which are given back."""
+    """Extend a redaction's appeal period for outages or new holidays; return whether it was extended."""
     permit(by, "redaction.destroy", row.place_id, row.path)
     since = row.confirmed_at
     if row.state != "hidden" or since is None:
@@ -255,7 +270,10 @@ def lengthen(by: Actor, row: Redaction, now: datetime) -> bool:
 
 
 def destroy(by: Actor, row: Redaction, now: datetime) -> None:
-    """The clock: the time for appeals is over; the sealed bytes and salts are destroyed, which is disclosed."""
+    """Destroy a redaction's sealed content after the appeal period and publish that. Project files stay sealed.
+
+    Raises `Refused` while an appeal is open.
+    """
     permit(by, "redaction.destroy", row.place_id, row.path)
     require(not queries.open_appeals(row.id), rules.APPEAL_OPEN)
     journal.apply_transition(row, rules.MACHINE, "destroy", by=by, at=now, code=row.code)
@@ -264,7 +282,7 @@ def destroy(by: Actor, row: Redaction, now: datetime) -> None:
         sealed.salt = sealed.body = None
         sealed.sentence_facts = ""
     if names:
-        sheet_actions.destroy(row.log_id, row.index)  # they show all of it
+        sheet_actions.destroy(row.log_id, row.index)  # the PDFs contain the redacted content
     kept = queries.archived(row)
     for file in (files := [one for one in queries.files(row) if one.id not in kept]):
         file_actions.destroy(file)

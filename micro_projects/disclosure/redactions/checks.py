@@ -1,4 +1,4 @@
-"""Invariant 12 on the data: what is withheld has a redaction, and what has one is withheld."""
+"""Data integrity checks for invariant 12: content is missing if and only if a redaction covers it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ WITHHELD = "12 withheld"
 
 
 def withheld() -> Iterator[Finding]:
-    """Every part without bytes has a redaction in force; every redaction in force has taken its parts out."""
+    """Yield a finding for each part that is missing without a redaction, or present despite one."""
     in_force = (
         select(RedactionPart.name)
         .join(Redaction, Redaction.id == RedactionPart.redaction_id)
@@ -42,7 +42,7 @@ def withheld() -> Iterator[Finding]:
 
 
 def disclosed() -> Iterator[Finding]:
-    """Each redaction in force was disclosed, and nothing of a destroyed one is left."""
+    """Yield a finding for each confirmed redaction that was not published, or is destroyed but still has content."""
     said = exists().where(LogEntry.kind == "redaction", LogEntry.issued_at >= Redaction.confirmed_at)
     query = select(Redaction.code).where(Redaction.state.in_(("hidden", "restored", "destroyed")), ~said)
     for code in db.session.scalars(query):
@@ -57,7 +57,7 @@ def disclosed() -> Iterator[Finding]:
 
 
 def files() -> Iterator[Finding]:
-    """The same of photos and documents."""
+    """Yield a finding for each photo or document that is hidden without a redaction, or visible despite one."""
     in_force = select(Redaction.files).where(Redaction.state.in_(("hidden", "destroyed")))
     named = set(" ".join(db.session.scalars(in_force)).split())
     query = select(File).where(or_(File.sealed_alt.is_not(None), File.token.in_(named)))

@@ -1,4 +1,4 @@
-"""Forms of redactions: shape only."""
+"""Forms for redactions. They validate format only."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.web.forms import Form, at_most, reject_personal_numbers, req
 
 
 class Withhold(Form):
-    """Which parts, on what ground, by which law or judgment."""
+    """The form for requesting a redaction: the parts, the ground and the legal reference."""
 
     parts = SelectMultipleField(
         _l("遮盖哪些部分"),
@@ -40,7 +40,7 @@ class Withhold(Form):
 
 
 class AppealRedaction(Form):
-    """Why it should be public."""
+    """The form for appealing against a redaction."""
 
     text = TextAreaField(
         _l("为什么应当公开"),
@@ -52,7 +52,7 @@ class AppealRedaction(Form):
 
 
 class DecideRedaction(Form):
-    """Whether the appeal is upheld."""
+    """The form for deciding appeals against a redaction."""
 
     upheld = RadioField(
         _l("裁决"),

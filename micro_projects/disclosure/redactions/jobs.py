@@ -1,4 +1,4 @@
-"""What the clock does for redactions: destroys after the time for appeals, keeps the list, carries it out again."""
+"""Scheduled jobs for redactions: destruction, overdue appeals, the external record and replay after a restore."""
 
 from __future__ import annotations
 
@@ -21,21 +21,21 @@ LENGTHEN = "redaction.lengthen"
 
 
 def over(now: datetime) -> Iterator[Due]:
-    """Hidden parts whose time for appeals is over."""
+    """Yield a job item for each redaction whose appeal period has ended with no open appeal."""
     for row in queries.to_destroy(now):
         assert row.due_at is not None
         yield Due(f"{row.code}:{row.due_at.isoformat()}", row.due_at)
 
 
 def destroy(due: Due, now: datetime) -> None:
-    """Destroy what one sealed, unless an outage has to be made up for."""
+    """Destroy a redaction's sealed content, unless its appeal period must be extended first."""
     row = _row(due.key.partition(":")[0])
     if keeping.was_destroyed(_home(), row) or not actions.lengthen(CLOCK_ACTOR, row, now):
         actions.destroy(CLOCK_ACTOR, row, now)
 
 
 def over_but_appealed(now: datetime) -> Iterator[Due]:
-    """Those that an open appeal keeps: days that were lost are owed to everybody else meanwhile."""
+    """Yield a job item for each expired redaction with an open appeal, since others may still be owed appeal days."""
     rows = queries.kept_for_appeal(now)
     done = set(db.session.scalars(select(DueWork.key).where(DueWork.job == LENGTHEN))) if rows else set()
     for row in rows:
@@ -46,25 +46,28 @@ def over_but_appealed(now: datetime) -> Iterator[Due]:
 
 
 def lengthen(due: Due, now: datetime) -> None:
-    """Give them back, if there are any."""
+    """Extend a redaction's appeal period by any days lost to outages or new holidays."""
     row = _row(due.key.partition(":")[0])
     if not keeping.was_destroyed(_home(), row):
         actions.lengthen(CLOCK_ACTOR, row, now)
 
 
 def unlisted(now: datetime) -> Iterator[Due]:
-    """Redactions the list outside the database does not have yet."""
+    """Yield a job item for each redaction whose current state is not yet in `withheld.jsonl`."""
     for row in keeping.unlisted(_home()):
         yield Due(f"{row.code}:{row.state}", row.state_since)
 
 
 def keep(due: Due, now: datetime) -> None:
-    """List one."""
+    """Append a redaction's current state to `withheld.jsonl`."""
     keeping.keep(_home(), _row(due.key.rpartition(":")[0]))
 
 
 def undone(now: datetime) -> Iterator[Due]:
-    """Redactions of the list that a restored database does not know; what an appeal saved comes before destroying."""
+    """Yield a job item for each recorded redaction or restoration that a restored database lacks.
+
+    Restorations are backdated so that they run before any destruction.
+    """
     for line in keeping.undone(_home()):
         if line["state"] == "restored":
             yield Due(f"{line['code']}:restored", datetime.fromisoformat(line["requested_at"]))
@@ -73,7 +76,7 @@ def undone(now: datetime) -> Iterator[Due]:
 
 
 def again(due: Due, now: datetime) -> None:
-    """Carry one out again."""
+    """Reapply a redaction or restoration that was lost by restoring a backup."""
     for line in keeping.undone(_home()):
         if line["code"] == due.key.partition(":")[0]:
             keeping.again(line, now)
@@ -89,13 +92,13 @@ def _home() -> Path:
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Appeals nobody has decided in time."""
+    """Yield a job item for each redaction appeal that is newly overdue."""
     for one in redaction_overdue.late(now):
         yield Due(str(one.appeal.id), one.due_at)
 
 
 def note_late(due: Due, now: datetime) -> None:
-    """Say so, once."""
+    """Publish that a redaction appeal is overdue and notify the officers."""
     redaction_overdue.note(CLOCK_ACTOR, db.session.get_one(RedactionAppeal, int(due.key)), now)
 
 

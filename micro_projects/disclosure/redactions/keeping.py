@@ -1,8 +1,8 @@
-"""What was withheld, kept outside the database, so that an older back-up does not bring it back.
+"""A record of redactions outside the database, so that restoring an old backup does not undo them.
 
-``HOME/withheld.jsonl``: a line per redaction and state, only ever appended to and flushed to the disk: codes, names
-of parts and files, no content. A restored database that still has something listed here has it withheld again;
-one that still withholds what an appeal has saved since has it public again.
+`HOME/withheld.jsonl` is append-only and synced to disk, with one line per redaction and state. It holds codes and
+the names of parts and files, but no content. After a restore, missing redactions and upheld appeals are reapplied
+from it.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ Line = dict[str, Any]
 
 
 def lines(home: Path) -> list[Line]:
-    """What is listed, oldest first; a line cut short by a power cut is left out."""
+    """Return the records in `withheld.jsonl`, oldest first, skipping any line truncated by a crash."""
     path = home / FILE
     if not path.is_file():
         return []
@@ -45,14 +45,17 @@ def lines(home: Path) -> list[Line]:
 
 
 def unlisted(home: Path) -> list[Redaction]:
-    """Redactions whose present state is not in the list yet: one statement. After a restore a code may come again."""
+    """Return the confirmed redactions whose current state is not in `withheld.jsonl`, in one query.
+
+    They are matched by request time too, because a code can be reused after a restore.
+    """
     listed = _listed(home)
     query = select(Redaction).where(Redaction.state.in_(rules.SHOWN_STATES)).order_by(Redaction.id)
     return [row for row in db.session.scalars(query) if (row.code, row.requested_at, row.state) not in listed]
 
 
 def keep(home: Path, row: Redaction) -> None:
-    """Append a redaction as it stands, durably."""
+    """Append a redaction's current state to `withheld.jsonl` and sync the file to disk."""
     log = db.session.get_one(Log, row.log_id)
     names = db.session.scalars(select(RedactionPart.name).where(RedactionPart.redaction_id == row.id))
     line = {
@@ -79,7 +82,7 @@ _INSTANTS = ("requested_at", "confirmed_at", "appeal_until", "due_at", "state_si
 
 
 def undone(home: Path) -> list[Line]:
-    """Listed ones that this database does not know or has not carried out: it is older than they are."""
+    """Return the records in `withheld.jsonl` that the database does not reflect because it is an older copy."""
     if not (listed := lines(home)):
         return []
     query = select(Redaction.code, Redaction.state).where(Redaction.state.in_(rules.SHOWN_STATES))
@@ -91,9 +94,13 @@ def undone(home: Path) -> list[Line]:
 
 
 def _still_saved(line: Line) -> bool:
-    """Not where an officer has that appeal to decide anew, or has done so; nor where more was withheld again."""
+    """Return whether a recorded restoration should be replayed.
+
+    It should not if the appeal is open again or was decided since, or if a later redaction of the entry was
+    reapplied.
+    """
     row = queries.case(line["code"]).redaction
-    since = _at(line.get("state_since")) or row.requested_at  # an older release did not list when
+    since = _at(line.get("state_since")) or row.requested_at  # older releases did not record this time
     anew = any(one.decided_at is None or one.decided_at > since for one in queries.appeals(row.id))
     others = [one.redaction for one in queries.of_entry(row.log_id, row.index)]
     more = any(one.id > row.id and one.again_at for one in others)
@@ -101,7 +108,10 @@ def _still_saved(line: Line) -> bool:
 
 
 def was_destroyed(home: Path, row: Redaction) -> bool:
-    """Whether it is listed as destroyed: a back-up that brings its bytes back opens no new time for appeals."""
+    """Return whether `withheld.jsonl` records the redaction as destroyed.
+
+    A restore then opens no new appeal period.
+    """
     return (row.code, row.requested_at, "destroyed") in _listed(home)
 
 
@@ -110,22 +120,24 @@ def _listed(home: Path) -> set[tuple[str, datetime | None, str]]:
 
 
 def _entry(line: Line) -> LogEntry | None:
-    """None when the back-up is older than the entry itself, also if another has got its number since."""
+    """Return the log entry that a record refers to, or None if the backup predates it (even if its index was
+    reused).
+    """
     if "issued_at" in line:
         same = LogEntry.issued_at == _at(line["issued_at"])
-    else:  # listed by an older release
+    else:  # recorded by an older release
         same = LogEntry.issued_at <= _at(line["requested_at"])
     query = select(LogEntry).join(Log, Log.id == LogEntry.log_id)
     return db.session.scalar(query.where(Log.code == line["log"], LogEntry.index == line["index"], same))
 
 
 def carry_out(home: Path) -> int:
-    """Do at once what the first tick would: for a database just restored, before anything of it is served."""
+    """Reapply all redactions missing from a just-restored database, before it is served; return how many."""
     done = 0
     db.session.rollback()
     for code in [line["code"] for line in undone(home)]:
         with begin_write() as now:
-            for line in undone(home):  # under the lock: nobody else did it meanwhile
+            for line in undone(home):  # recheck under the write lock
                 if line["code"] == code:
                     again(line, now)
                     done += 1
@@ -133,16 +145,17 @@ def carry_out(home: Path) -> int:
 
 
 def again(line: Line, now: datetime) -> None:
-    """Withhold once more what a back-up brought back, or restore what it withheld; disclosed anew. The clock."""
+    """Reapply and republish one recorded redaction or restoration that a restored backup had undone."""
     if (entry := _entry(line)) is None:
-        return  # nothing came back
+        return  # the backup does not contain the entry
     permit(CLOCK_ACTOR, "redaction.again", entry.place_id, entry.path)
     row = db.session.scalar(select(Redaction).where(Redaction.code == line["code"]))
     if row is not None and line["state"] == "restored":
         actions.restore(CLOCK_ACTOR, row, now)
         return
     if row is None:
-        if (earlier := queries.waiting(entry.log_id, entry.index)) is not None:  # it ended before the next
+        # that request must have ended before this one
+        if (earlier := queries.waiting(entry.log_id, entry.index)) is not None:
             journal.apply_transition(
                 earlier, rules.MACHINE, "decline", by=CLOCK_ACTOR, at=now, code=earlier.code
             )

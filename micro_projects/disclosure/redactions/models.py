@@ -1,4 +1,4 @@
-"""Withholding: who asked for it, who confirmed it, the sealed bytes until appeals are over, the appeals."""
+"""Tables and triggers for redactions, their sealed content and appeals."""
 
 from datetime import datetime
 
@@ -12,7 +12,7 @@ from micro_projects.extensions import Base
 
 
 class Redaction(HasState, Base):
-    """Some parts of one disclosure, withheld on one ground by two people of two offices (procedure: Notices)."""
+    """A redaction of parts of one log entry, on one ground, by two people from two authorities (docs/procedure/)."""
 
     __tablename__ = "redaction"
     __table_args__ = (
@@ -40,14 +40,14 @@ class Redaction(HasState, Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
-    """``QH-17-R1``: log, entry, the how-many-eth."""
+    """The log code, entry index and a sequence number, such as `QH-17-R1`."""
     log_id: Mapped[int]
     index: Mapped[int]
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     path: Mapped[str]
     ground: Mapped[str]
     reference: Mapped[str]
-    """Which statute and article, or which judgment."""
+    """The statute and article, or the court judgment."""
     office: Mapped[str]
     requested_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     requested_at: Mapped[datetime]
@@ -55,18 +55,17 @@ class Redaction(HasState, Base):
     confirmed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     confirmed_at: Mapped[datetime | None]
     appeal_until: Mapped[datetime | None]
-    """Until when anybody may appeal."""
+    """The deadline for appeals."""
     due_at: Mapped[datetime | None]
-    """When the bytes are destroyed, unless an appeal is open."""
+    """When the sealed content is destroyed, unless an appeal is open."""
     again_at: Mapped[datetime | None]
-    """When it was carried out again, because an older back-up that still had the bytes was restored; who asked and
-    confirmed may not be known to that back-up."""
+    """When it was reapplied after a backup was restored. That backup may not contain the requester or confirmer."""
     files: Mapped[str] = mapped_column(server_default="")
-    """Tokens of the public photos and documents that it names beside or instead of parts, parted by spaces."""
+    """Space-separated tokens of the public photos and documents that it covers."""
 
 
 class RedactionPart(Base):
-    """One part a redaction names. Once hidden, its bytes lie here sealed, until they are destroyed or restored."""
+    """One part covered by a redaction, with the sealed copy of its content once it is hidden."""
 
     __tablename__ = "redaction_part"
     __table_args__ = (
@@ -83,11 +82,11 @@ class RedactionPart(Base):
     salt: Mapped[bytes | None]
     body: Mapped[bytes | None]
     sentence_facts: Mapped[str]
-    """Of the part ``text``: what fills its sentence, sealed along; else empty."""
+    """For the `text` part, its sealed message arguments; otherwise empty."""
 
 
 class RedactionAppeal(Base):
-    """Somebody asks that what was withheld be public; decided by an officer who took no part."""
+    """An appeal against a redaction, decided by an officer who took no part in it."""
 
     __tablename__ = "redaction_appeal"
     __table_args__ = (
@@ -111,7 +110,7 @@ class RedactionAppeal(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     text: Mapped[str]
-    """Why it should be public, for whoever decides; not disclosed."""
+    """The appellant's reasons, shown to the deciding officer and not published."""
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     decided_at: Mapped[datetime | None]
     upheld: Mapped[bool | None]
@@ -131,7 +130,7 @@ add_check_trigger(
         "OR NEW.files <> OLD.files"
     ),
 )
-# What is sealed is what was taken out, and goes only as a whole.
+# Sealed content cannot be altered, only destroyed entirely.
 add_check_trigger(
     "redaction_part_sealed",
     "redaction_part",

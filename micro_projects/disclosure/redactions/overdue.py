@@ -1,4 +1,4 @@
-"""An appeal against a redaction that nobody has decided in time: said publicly, with who is to decide it."""
+"""Detect and publish overdue appeals against redactions."""
 
 from __future__ import annotations
 
@@ -36,12 +36,12 @@ ANOTHER = N_("对遮盖%(code)s的申诉要在%(due)s前裁决，街道和区里
 
 
 def due_of(appeal: RedactionAppeal) -> datetime:
-    """Until when an appeal is to be decided."""
+    """Return the deadline for deciding a redaction appeal."""
     return places.due_after(appeal.at, rules.DECIDE_DAYS)
 
 
 class Late(NamedTuple):
-    """An appeal not decided in time."""
+    """An overdue appeal with its redaction and deadline."""
 
     appeal: RedactionAppeal
     redaction: Redaction
@@ -49,7 +49,7 @@ class Late(NamedTuple):
 
 
 def late(now: datetime) -> Sequence[Late]:
-    """Open appeals whose time is over and of which that was not said yet: two statements."""
+    """Return the overdue redaction appeals not yet published as overdue, in two queries."""
     query = (
         select(RedactionAppeal, Redaction)
         .join(Redaction, Redaction.id == RedactionAppeal.redaction_id)
@@ -65,13 +65,13 @@ def late(now: datetime) -> Sequence[Late]:
 
 
 def deciders(row: Redaction, now: datetime) -> set[int]:
-    """The officers of either office who took no part."""
+    """Return the ids of officers who may decide a redaction's appeals: those who took no part in it."""
     held = {one.person_id for one in holders(row.path, now, tuple(rules.OFFICES))}
     return held - {row.requested_by, row.confirmed_by, *(one.person_id for one in queries.appeals(row.id))}
 
 
 def ask_for_another(row: Redaction, due: datetime, now: datetime) -> None:
-    """Nobody may decide: both offices and the administrator hear it."""
+    """Notify both authorities and the administrator that no impartial officer is available for an appeal."""
     told = {one.person_id for one in holders(row.path, now, (*rules.OFFICES, "admin"))}
     send_notification(
         told, build_message(ANOTHER, code=row.code, due=due), f"/redactions/{row.code}", now, at_once=True
@@ -79,7 +79,7 @@ def ask_for_another(row: Redaction, due: datetime, now: datetime) -> None:
 
 
 def note(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
-    """The clock: disclosed with who holds it; everybody who may decide it is told."""
+    """Publish that a redaction appeal is overdue and notify everyone who may decide it."""
     row = db.session.get_one(Redaction, appeal.redaction_id)
     permit(by, "redaction.escalate", row.place_id, row.path)
     due = due_of(appeal)

@@ -1,4 +1,4 @@
-"""Reading what is withheld, on what ground, and what waits for whom."""
+"""Queries on redactions, their content, appeals and pending tasks."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from micro_projects.kernel.refusal import require_found
 
 
 class Case(NamedTuple):
-    """A redaction with the entry it is about."""
+    """A redaction with its log entry and log."""
 
     redaction: Redaction
     entry: LogEntry
@@ -32,7 +32,7 @@ class Case(NamedTuple):
 
 
 def case(code: str) -> Case:
-    """The redaction of that code; refused (404) when there is none."""
+    """Load the redaction with this code, with its log entry. Raises `Refused` (404) if there is none."""
     query = (
         select(Redaction, LogEntry, Log)
         .join(LogEntry, and_(LogEntry.log_id == Redaction.log_id, LogEntry.index == Redaction.index))
@@ -44,7 +44,7 @@ def case(code: str) -> Case:
 
 
 def entry(log: str, index: int) -> tuple[LogEntry, Log]:
-    """The entry a request is about; refused (404) when there is none."""
+    """Return the log entry at `index` and its log. Raises `Refused` (404) if there is none."""
     query = select(LogEntry, Log).join(Log, Log.id == LogEntry.log_id)
     row = require_found(
         db.session.execute(query.where(Log.code == log, LogEntry.index == index)).first(), NO_ENTRY
@@ -53,26 +53,28 @@ def entry(log: str, index: int) -> tuple[LogEntry, Log]:
 
 
 def parts(redaction_id: int) -> Sequence[RedactionPart]:
-    """The parts a redaction names, by name."""
+    """Return the parts that a redaction covers, sorted by name."""
     query = select(RedactionPart).where(RedactionPart.redaction_id == redaction_id)
     return db.session.scalars(query.order_by(RedactionPart.name)).all()
 
 
 def files(row: Redaction) -> Sequence[File]:
-    """The photos and documents a redaction names."""
+    """Return the photos and documents that a redaction covers."""
     query = select(File).where(File.token.in_(row.files.split())).order_by(File.id)
     return db.session.scalars(query).all() if row.files else []
 
 
 def archived(row: Redaction) -> set[int]:
-    """The ids of those that are a project's: its accounts rest on them, so they stay sealed and are not destroyed."""
+    """Return the ids of a redaction's project files. They support the accounts, so they are never destroyed."""
     query = select(File.id).join(SubjectRow, SubjectRow.id == File.subject_id)
     query = query.where(File.token.in_(row.files.split()), SubjectRow.kind == "project")
     return set(db.session.scalars(query)) if row.files else set()
 
 
 def files_beside(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
-    """What can be withheld with an entry: the public files of its subject, and those named of its place."""
+    """Return the public files that can be redacted with an entry: its subject's, plus those in `tokens` in its
+    area.
+    """
     subject = select(SubjectRow.id).where(
         SubjectRow.id == one.subject_id, SubjectRow.kind == one.subject_kind
     )
@@ -81,7 +83,10 @@ def files_beside(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
 
 
 def entry_beside(file: File) -> tuple[str, int]:
-    """Log and index of the entry that came with a file, else the last before it: of its subject, else of its cycle."""
+    """Return (log code, index) of the entry under which a file can be redacted. Raises `Refused` (404) if none.
+
+    The latest entry up to the upload is preferred, about the file's subject or else its cycle.
+    """
     subject = require_found(db.session.get(SubjectRow, file.subject_id or 0), NO_ENTRY)
     query = select(Log.code, LogEntry.index).join(Log, Log.id == LogEntry.log_id)
     query = query.where(
@@ -98,20 +103,20 @@ def entry_beside(file: File) -> tuple[str, int]:
 
 
 def seals(log_id: int, index: int, names: Sequence[str]) -> Sequence[RedactionPart]:
-    """Wherever these parts of an entry were sealed: also by an earlier redaction, which an appeal undid."""
+    """Return all sealed copies of these parts of an entry, including those of earlier, overturned redactions."""
     query = select(RedactionPart).join(Redaction, Redaction.id == RedactionPart.redaction_id)
     query = query.where(Redaction.log_id == log_id, Redaction.index == index, RedactionPart.name.in_(names))
     return db.session.scalars(query).all()
 
 
 def content(log_id: int, index: int) -> dict[str, ContentPart]:
-    """What is there of an entry, by name."""
+    """Return a log entry's content parts by name, including redacted ones."""
     query = select(ContentPart).where(ContentPart.log_id == log_id, ContentPart.index == index)
     return {part.name: part for part in db.session.scalars(query.order_by(ContentPart.name))}
 
 
 def waiting(log_id: int, index: int) -> Redaction | None:
-    """The request about an entry that waits for the other office."""
+    """Return an entry's redaction request that awaits confirmation, or None."""
     query = select(Redaction).where(
         Redaction.log_id == log_id, Redaction.index == index, Redaction.state == inline_literal("requested")
     )
@@ -119,20 +124,20 @@ def waiting(log_id: int, index: int) -> Redaction | None:
 
 
 def next_number(log_id: int, index: int) -> int:
-    """The how-many-eth redaction of an entry the next one is, from 1; a restored back-up leaves gaps."""
+    """Return the sequence number for an entry's next redaction, starting at 1. A restore can leave gaps."""
     query = select(Redaction.code).where(Redaction.log_id == log_id, Redaction.index == index)
     return max((int(code.rpartition("-R")[2]) for code in db.session.scalars(query)), default=0) + 1
 
 
 class OfEntry(NamedTuple):
-    """A redaction of an entry, with the name of one part."""
+    """A redaction and the name of one part it covers."""
 
     redaction: Redaction
     part: str
 
 
 def of_entry(log_id: int, index: int) -> Sequence[OfEntry]:
-    """What everybody may know of an entry's redactions, a line per part: one statement."""
+    """Return an entry's confirmed redactions, one row per part, in one query."""
     return [OfEntry(row[0], row[1]) for row in db.session.execute(*_of_entry(log_id, index))]
 
 
@@ -147,7 +152,11 @@ def _of_entry(log_id: int, index: int) -> Select[Redaction, str]:
 
 
 def withheld_in(place_id: int, kinds: Sequence[str], states: Sequence[str]) -> list[tuple[Any, str]]:
-    """Each part that redactions in these states name of a place's entries: the entry's facts (if there), its name."""
+    """Return (entry facts, part name) for each part that redactions in `states` cover in an area's entries of
+    `kinds`.
+
+    The facts are empty if they are redacted too.
+    """
     return [
         (json.loads(body or b"{}"), name)
         for body, name in db.session.execute(*_select_withheld_in(place_id, kinds, states))
@@ -171,7 +180,7 @@ def _select_withheld_in(
 
 
 def without_facts(place_id: int, kinds: Sequence[str]) -> Sequence[Notice]:
-    """A place's notices, disclosed as one of these kinds, whose facts are withheld."""
+    """Return an area's notices of these entry kinds whose facts are redacted."""
     query = (
         select(Notice)
         .join(LogEntry, and_(LogEntry.log_id == Notice.log_id, LogEntry.index == Notice.log_index))
@@ -183,7 +192,7 @@ def without_facts(place_id: int, kinds: Sequence[str]) -> Sequence[Notice]:
 
 
 def own_words(log_id: int, index: int) -> tuple[set[int], list[str]]:
-    """Of what people wrote in an entry: how many bytes the withheld parts had, and the others' words."""
+    """Return the byte sizes of an entry's redacted user texts, and its remaining user texts."""
     listed = json.loads(db.session.get_one(LogEntry, (log_id, index)).manifest)["parts"]
     said = {name: part.body for name, part in content(log_id, index).items() if name.startswith("said-")}
     sizes = {one["size"] for one in listed if said.get(one["name"], b"") is None}
@@ -191,7 +200,10 @@ def own_words(log_id: int, index: int) -> tuple[set[int], list[str]]:
 
 
 def sentence_entered(subject_id: Any, at: Any, facts: Any) -> list[ScalarSelect[str]]:
-    """Message id and facts of the project's entry that a letter's `facts` name; NULL while they are withheld."""
+    """Return subqueries for the message id and arguments of the project log entry that a notification references.
+
+    Both are NULL while the entry's summary is redacted.
+    """
     named = '{"entry":"' + cast(LogEntry.log_id, String) + "-" + cast(LogEntry.index, String) + '"}'
     of_then = (
         LogEntry.subject_kind == "project",
@@ -208,9 +220,9 @@ def sentence_entered(subject_id: Any, at: Any, facts: Any) -> list[ScalarSelect[
 
 
 def sentence_withheld(subject_id: Any, at: Any, msgid: Any, facts: Any) -> ColumnElement[bool]:
-    """That a sentence which was disclosed of a project at an instant is withheld; all four are columns.
+    """Return the SQL condition that a message published about a project at `at` is redacted. Arguments are columns.
 
-    What filled it is gone from its entry, so it is known by this: no entry of that instant says it any more.
+    Redaction clears an entry's message arguments, so this tests for a cleared entry and no intact one at that time.
     """
     said = select(LogEntry.index).where(
         LogEntry.subject_kind == "project",
@@ -224,7 +236,7 @@ def sentence_withheld(subject_id: Any, at: Any, msgid: Any, facts: Any) -> Colum
 
 
 def listed(before: int | None, limit: int) -> Sequence[Case]:
-    """Every confirmed redaction, newest first, before an id."""
+    """Return confirmed redactions with ids below `before`, newest first."""
     query = (
         select(Redaction, LogEntry, Log)
         .join(LogEntry, and_(LogEntry.log_id == Redaction.log_id, LogEntry.index == Redaction.index))
@@ -239,40 +251,40 @@ def listed(before: int | None, limit: int) -> Sequence[Case]:
 
 
 def appeals(redaction_id: int) -> Sequence[RedactionAppeal]:
-    """The appeals against a redaction, oldest first."""
+    """Return the appeals against a redaction, oldest first."""
     query = select(RedactionAppeal).where(RedactionAppeal.redaction_id == redaction_id)
     return db.session.scalars(query.order_by(RedactionAppeal.id)).all()
 
 
 def open_appeals(redaction_id: int) -> Sequence[RedactionAppeal]:
-    """Those not decided yet."""
+    """Return the undecided appeals against a redaction, oldest first."""
     return [one for one in appeals(redaction_id) if one.decided_at is None]
 
 
 def took_part(row: Redaction, person_id: int | None) -> bool:
-    """Whether somebody asked for it, confirmed it or appealed against it: then another one decides."""
+    """Return whether a person requested, confirmed or appealed the redaction, and so cannot decide its appeals."""
     if person_id in (row.requested_by, row.confirmed_by):
         return person_id is not None
     return any(one.person_id == person_id for one in appeals(row.id))
 
 
 def offices_of(actor: Actor, path: str) -> frozenset[str]:
-    """For which of the two offices somebody speaks at a place."""
+    """Return which of the `officer` and `district` roles the actor has for the area at `path`."""
     return frozenset(role for role in OFFICES if actor.holds(frozenset({role}), path))
 
 
 def may_confirm(row: Redaction, actor: Actor) -> bool:
-    """Whether somebody is a second person, of the office that did not ask."""
+    """Return whether the actor can confirm a redaction: a different person, from the other authority."""
     return actor.person_id != row.requested_by and other(row.office, offices_of(actor, row.path))
 
 
 def to_destroy(now: datetime) -> Sequence[Redaction]:
-    """Hidden ones whose time for appeals is over and against which none is open."""
+    """Return the hidden redactions whose appeal period has ended with no open appeal."""
     return _over(now, appealed=False)
 
 
 def kept_for_appeal(now: datetime) -> Sequence[Redaction]:
-    """Hidden ones whose time for appeals is over while one is still open."""
+    """Return the hidden redactions whose appeal period has ended but that have an open appeal."""
     return _over(now, appealed=True)
 
 
@@ -286,7 +298,7 @@ def _over(now: datetime, *, appealed: bool) -> Sequence[Redaction]:
 
 
 def on_desk(actor: Actor) -> Sequence[Redaction]:
-    """What an officer of either office may have to confirm or, after an appeal, to decide: one statement."""
+    """Return the redactions in an officer's areas that await confirmation or an appeal decision, in one query."""
     appealed = exists().where(
         RedactionAppeal.redaction_id == Redaction.id, RedactionAppeal.decided_at.is_(None)
     )

@@ -1,4 +1,4 @@
-"""When a part of what was disclosed may be withheld, by whom, and what becomes of it: pure (procedure: Notices)."""
+"""The redaction state machine and pure rules on what can be redacted and by whom (docs/procedure/)."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.kernel.state_machine import CLOCK, Machine, step
 MACHINE = Machine(
     "redaction",
     (
-        # the clock takes these three only once more, where an older back-up undid them (`keeping.again`)
+        # The scheduler takes these three steps only to replay them after a restore (`keeping.again`).
         step("requested", "confirm", "hidden", f"officer district {CLOCK}", "notices"),
         step("requested", "decline", "declined", f"officer district {CLOCK}", "notices"),
         step("hidden", "restore", "restored", f"officer district {CLOCK}", "notices"),
@@ -19,7 +19,7 @@ MACHINE = Machine(
     finals=("declined", "restored", "destroyed"),
 )
 SHOWN_STATES = ("hidden", "restored", "destroyed")
-"""What everybody sees: a request that was not confirmed would only point at what it wants withheld."""
+"""The publicly visible states. Showing an unconfirmed request would draw attention to the content."""
 IN_FORCE = ("hidden", "destroyed")
 
 GROUNDS = {
@@ -27,7 +27,7 @@ GROUNDS = {
     "statute": N_("内容违反具体法律条款"),
     "court": N_("人民法院的裁判"),
 }
-"""The only three grounds there are."""
+"""The only permitted grounds for redaction."""
 OFFICES = {"officer": N_("街道"), "district": N_("区")}
 STATES = {
     "requested": N_("等待另一个部门确认"),
@@ -37,12 +37,12 @@ STATES = {
     "destroyed": N_("已遮盖，原文已销毁"),
 }
 FILE = "file:"
-"""Among the names of parts, before its token: a photo or document."""
+"""The prefix that marks a file token in a list of part names."""
 APPEAL_DAYS = 10
-"""Working days in which anybody may appeal; then the bytes are destroyed. Our default."""
+"""Working days in which anyone may appeal before the content is destroyed (this project's default)."""
 
 DECIDE_DAYS = 10
-"""Working days in which an appeal is decided; then it is overdue, publicly. Our default."""
+"""Working days to decide an appeal before it is published as overdue (this project's default)."""
 
 NO_REDACTION = Refusal("no_redaction", N_("没有这件遮盖。"), N_("请从遮盖记录的列表查找。"), 404)
 NO_GROUND = Refusal(
@@ -58,7 +58,7 @@ NO_REFERENCE = Refusal(
     422,
 )
 NEVER = ("redaction", "log.")
-"""Kinds that say why something is missing and how the log goes on: without them nothing else could be checked."""
+"""Prefixes of entry kinds that cannot be redacted, because verifying the rest of the log depends on them."""
 NOT_THIS = Refusal(
     "not_to_be_withheld",
     N_("这一条说明的是遮盖或日志本身，遮盖了它，别的内容就无从核对。"),
@@ -109,25 +109,25 @@ APPEAL_OPEN = Refusal(
 
 
 def may_be_withheld(kind: str) -> bool:
-    """Whether parts of a disclosure of this kind can be withheld at all."""
+    """Return whether entries of this kind can be redacted."""
     return not kind.startswith(NEVER)
 
 
 def state_words(state: str, files: str) -> str:
-    """Where it stands; of one that names files, not that all is destroyed."""
+    """Return the label for a redaction's state. If it covers files, which may stay sealed, it avoids "destroyed"."""
     return N_("已遮盖，不再恢复") if state == "destroyed" and files else STATES[state]
 
 
 def tokens(names: Iterable[str]) -> list[str]:
-    """The files among what is to be withheld."""
+    """Return the file tokens in a list of part names to redact, sorted and without their prefix."""
     return sorted({name.removeprefix(FILE) for name in names if name.startswith(FILE)})
 
 
 def office(roles: Collection[str]) -> str:
-    """For which office somebody acts: the sub-district's before the district's, when they hold both."""
+    """Return the authority that a person with `roles` acts for: `officer` if they have that role, else `district`."""
     return "officer" if "officer" in roles else "district"
 
 
 def other(asked: str, roles: Iterable[str]) -> bool:
-    """Whether somebody with `roles` can speak for an office other than the one that asked."""
+    """Return whether `roles` includes a redaction authority other than the requesting one, `asked`."""
     return any(role in OFFICES and role != asked for role in roles)

@@ -1,4 +1,4 @@
-"""Words that stand in a row of their own and in the log: on their page they follow the log, within its statement."""
+"""SQL expressions that apply log redactions to text also stored in other tables, within a page's own query."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ WITHHELD = "（已遮盖）"  # zh only
 
 
 class _Encoded(FunctionElement[bytes]):
-    """A text as the bytes that its part holds."""
+    """A SQL function that encodes text as UTF-8 bytes, for comparison with a part's content."""
 
     type = LargeBinary()
     inherit_cache = True
@@ -45,34 +45,37 @@ def _encoded(element: _Encoded, compiler: SQLCompiler, **more: Any) -> str:
 def redact_column(
     text: Any, subject_kind: Any, subject_id: Any, kind: str, part: str, *own: Any, at: Any = None
 ) -> ColumnElement[str]:
-    """A column that was disclosed as a part about a subject; `WITHHELD` once none of those parts has it any more.
+    """Return a SQL expression for the column `text`, or `WITHHELD` if its published copies are redacted.
 
-    `kind` and `part` are how the entries' kind and the part's name begin. `own` says which part is its own, where the
-    column may have changed since, and `at` when it was disclosed. Words that are no part by themselves go with the
-    ``facts`` or the ``text`` of that instant.
+    `kind` and `part` are prefixes of the entry kind and part name. `own` adds conditions identifying the part if
+    the column may have changed since, and `at` is when it was published. Text without its own part follows the
+    `facts` or `text` part of that time.
     """
     then = () if at is None else (LogEntry.issued_at == at,)
     return _told(text, _about(subject_kind, subject_id, kind, part), *own, *then)
 
 
 def redact_column_among(text: Any, kind: str, *entries: Any) -> ColumnElement[str]:
-    """The same of own words, where a row does not name the subject: among those `entries` of a kind."""
+    """Return a SQL expression for the user text `text`, or `WITHHELD` if its published copies are redacted.
+
+    Use this when the row has no subject: `entries` are conditions that select among the entries of `kind`.
+    """
     redacted = tuple_(LogEntry.log_id, LogEntry.index).in_(select(Redaction.log_id, Redaction.index))
     return _told(text, _parts("said", LogEntry.kind == _fixed(kind), *entries), redacted)
 
 
 def or_blank(told_: str) -> str:
-    """Words for a form to begin with: where they are withheld, others have to be written."""
+    """Return the text to prefill a form with, or an empty string if it is the redaction placeholder."""
     return "" if told_ == WITHHELD else told_
 
 
 def is_withheld(subject_kind: str, subject_id: Any, kind: str, part: str) -> ColumnElement[bool]:
-    """That such a part is withheld, for a page that is put together of what it said."""
+    """Return the SQL condition that a part is redacted in a subject's entries; `kind` and `part` are prefixes."""
     return _about(subject_kind, subject_id, kind, part).where(ContentPart.body.is_(None))
 
 
 def any_withheld(place_id: Any, kinds: Sequence[str]) -> ColumnElement[bool]:
-    """That anything is withheld of a place's entries of these kinds: only then has a page more to ask."""
+    """Return the SQL condition that any of an area's entries of these kinds is redacted, as a cheap pre-check."""
     its = select(LogEntry.kind).where(LogEntry.log_id == Redaction.log_id, LogEntry.index == Redaction.index)
     there = exists().where(
         Redaction.state.in_([*map(_fixed, IN_FORCE)]),
@@ -83,7 +86,7 @@ def any_withheld(place_id: Any, kinds: Sequence[str]) -> ColumnElement[bool]:
 
 
 def through(column: Any, key: Any) -> ScalarSelect[Any]:
-    """A column of the row that `key` points at: for a row whose subject only that one names."""
+    """Return a correlated subquery for `column` of the row whose id equals `key`."""
     return select(column).where(column.class_.id == key).correlate_except(column.class_).scalar_subquery()
 
 
@@ -112,5 +115,5 @@ def _told(text: Any, those: Exists, *own: Any) -> ColumnElement[str]:
 
 
 def _fixed(word: str) -> ColumnElement[str]:
-    """A word of ours, written into the statement: a page has dozens, and to bind them takes longer than to ask."""
+    """Inline a trusted constant as a SQL literal. Binding the dozens on a page would take longer than the query."""
     return literal_column(f"'{word}'", String)

@@ -1,4 +1,4 @@
-"""Withholding: the list for everybody, one redaction, and its steps: asked, confirmed, appealed, decided."""
+"""Pages for listing, viewing, requesting, confirming and appealing redactions."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ EXCERPT = 60
 @bp.get("/redactions")
 @allow("redaction.read")
 def redactions() -> Any:
-    """Everything withheld, newest first."""
+    """Show the public list of confirmed redactions, newest first."""
     before = paging.after_id() if paging.after() else None
     page = paging.page(queries.listed(before, paging.SIZE + 1), lambda one: one.redaction.id)
     return render_template(
@@ -47,7 +47,7 @@ def redactions() -> Any:
 @bp.get("/redactions/<code>")
 @allow("redaction.read")
 def redaction(code: str) -> Any:
-    """One redaction: what, why, by which offices, until when one may appeal."""
+    """Show a redaction: what it covers, its ground, the two authorities and the appeal deadline."""
     return _page(code)
 
 
@@ -88,12 +88,12 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
     )
 
 
-# -- asking ----------------------------------------------------------------------------------------------
+# Requesting a redaction
 
 
 @bp.app_template_global()
 def may_withhold_file(file: File) -> bool:
-    """For the link under a photo."""
+    """Return whether the current user may request the redaction of this file."""
     there = file.public and not file.is_withheld
     return there and may(get_actor_or_none(), "redaction.request", file.place_id, file.path)
 
@@ -101,7 +101,7 @@ def may_withhold_file(file: File) -> bool:
 @bp.get("/files/<token>/withhold")
 @allow("redaction.request")
 def withhold_file(token: str) -> Any:
-    """From a photo to the form of the entry nearest to it."""
+    """Redirect from a file to the redaction form of its nearest log entry, with the file selected."""
     file = files.openable(token, get_actor())
     require(may(get_actor(), "redaction.request", file.place_id, file.path), NOT_ALLOWED)
     log, index = queries.entry_beside(file)
@@ -111,14 +111,14 @@ def withhold_file(token: str) -> Any:
 @bp.get("/disclosures/<log>/<int:index>/withhold")
 @allow("redaction.request")
 def withhold_form(log: str, index: int) -> Any:
-    """The form: which parts, on what ground; a link may name one."""
+    """Show the redaction request form for a log entry. `?part=` preselects parts."""
     return _withhold_page(log, index, Withhold(parts=request.args.getlist("part")))
 
 
 @bp.post("/disclosures/<log>/<int:index>/withhold")
 @allow("redaction.request")
 def withhold(log: str, index: int) -> Any:
-    """One office asks."""
+    """Create a redaction request from the submitted form."""
     entry, of_log = queries.entry(log, index)
     form = _offered(Withhold(), entry)
     return handle_form(
@@ -169,7 +169,7 @@ def _withhold_page(log: str, index: int, form: Withhold, refused: Refused | None
     )
 
 
-# -- its steps -------------------------------------------------------------------------------------------
+# Confirmation and appeals
 
 
 def _one(code: str) -> Redaction:
@@ -179,7 +179,7 @@ def _one(code: str) -> Redaction:
 @bp.post("/redactions/<code>/confirm")
 @allow("redaction.confirm")
 def confirm_redaction(code: str) -> Any:
-    """The other office confirms."""
+    """Confirm a redaction request for the second authority."""
     with begin_form_write() as at:
         case = queries.case(code)
         actions.confirm(get_actor(), case.redaction, case.log, at)
@@ -189,7 +189,7 @@ def confirm_redaction(code: str) -> Any:
 @bp.post("/redactions/<code>/decline")
 @allow("redaction.decline")
 def decline_redaction(code: str) -> Any:
-    """It stays public."""
+    """Decline a redaction request, leaving the content public."""
     with begin_form_write() as at:
         actions.decline(get_actor(), _one(code), at)
     return redirect(url_for("notices.redaction", code=code), 303)
@@ -198,7 +198,7 @@ def decline_redaction(code: str) -> Any:
 @bp.post("/redactions/<code>/appeal")
 @allow("redaction.appeal")
 def appeal_redaction(code: str) -> Any:
-    """Somebody appeals."""
+    """File an appeal against a redaction."""
     form = AppealRedaction()
     return handle_form(
         form,
@@ -211,7 +211,7 @@ def appeal_redaction(code: str) -> Any:
 @bp.post("/redactions/<code>/reveal")
 @allow("redaction.reveal")
 def reveal_redaction(code: str) -> Any:
-    """Show what is sealed to somebody who decides an appeal."""
+    """Show a redaction's sealed content to an officer deciding an appeal."""
     with begin_write() as at:
         actions.reveal(get_actor(), _one(code), at)
     return _page(code, sealed=True)
@@ -220,7 +220,7 @@ def reveal_redaction(code: str) -> Any:
 @bp.post("/redactions/<code>/decide")
 @allow("redaction.decide_appeal")
 def decide_redaction(code: str) -> Any:
-    """The appeal is decided."""
+    """Decide the open appeals against a redaction."""
     form = DecideRedaction()
 
     def do(at: datetime) -> None:

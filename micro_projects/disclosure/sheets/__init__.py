@@ -1,1 +1,5 @@
-"""Printed sheets of notices."""
+"""Printable PDFs of notices and log entries.
+
+A notice's PDFs ("sheets") are generated after signing and stored. Start with `making.py`; `data.py` builds the
+template data.
+"""

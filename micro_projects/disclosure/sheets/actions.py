@@ -1,4 +1,4 @@
-"""A notice's sheets: kept once made, destroyed when what they show is withheld for good."""
+"""Store a notice's PDFs, and destroy them when their content is permanently redacted."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from micro_projects.web.access import permit
 def keep(
     by: Actor, notice: Notice, forms: dict[str, bytes], head: Signed, now: datetime, edition: int = 0
 ) -> None:
-    """Store a notice's sheets; those another process stored meanwhile stay as they are."""
+    """Store a notice's PDFs, given by format, for checkpoint `head`. Formats already stored are left unchanged."""
     permit(by, "notice.make_sheet", notice.place_id, notice.path)
     of_edition = (NoticeSheet.notice_id == notice.id, NoticeSheet.edition == edition)
     there = set(db.session.scalars(select(NoticeSheet.form).where(*of_edition)))
@@ -48,9 +48,9 @@ def keep(
 
 
 def destroy(log_id: int, index: int) -> None:
-    """Destroy the bytes of a notice's sheets, when a part that they show is destroyed for good; inside that act.
+    """Erase the stored PDFs of the notice at this log position, in the transaction that destroys a redacted part.
 
-    While a part is only sealed they are kept, and not given out (`sheet_queries.sheet`).
+    While a part is only sealed, the PDFs are retained but not served (`sheet_queries.sheet`).
     """
     notice_id = select(Notice.id).where(Notice.log_id == log_id, Notice.log_index == index).scalar_subquery()
     db.session.execute(update(NoticeSheet).where(NoticeSheet.notice_id == notice_id).values(pdf=None))

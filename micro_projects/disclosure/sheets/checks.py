@@ -1,4 +1,4 @@
-"""What doctor looks at in printed sheets: none missing, each still the bytes that its hash says."""
+"""`doctor` checks that each notice has its PDFs and that they match their hashes."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from micro_projects.web.context import now
 
 SHEETS = "12 disclosed"
 SOON = timedelta(minutes=10)
-"""How long after signing a sheet may be on its way."""
+"""The time allowed between signing a notice and generating its PDFs."""
 AT_ONCE = 50
 
 
 def missing() -> Iterator[Finding]:
-    """Every notice under a signed head has its sheets."""
+    """Yield a finding for each notice signed more than `SOON` ago that lacks a PDF."""
     signed = exists().where(
         LogCheckpoint.log_id == Notice.log_id,
         LogCheckpoint.size > Notice.log_index,
@@ -34,7 +34,7 @@ def missing() -> Iterator[Finding]:
 
 
 def unchanged() -> Iterator[Finding]:
-    """Every sheet is the bytes that were hashed."""
+    """Yield a finding for each stored PDF that does not match its hash."""
     query = (
         select(Notice.code, NoticeSheet.form, NoticeSheet.sha256, NoticeSheet.pdf)
         .join(Notice, Notice.id == NoticeSheet.notice_id)

@@ -1,4 +1,4 @@
-"""A notice and a disclosure as their templates want them: what, until when, how to object, what proves it."""
+"""Build the template data for printing a notice or a log entry."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.web.pdf.render import unprintable
 
 
 def notice(posted: Posted, head: Signed, form: str, base_url: str) -> Data:
-    """A notice's sheet in one of its forms."""
+    """Return the template data for a notice's PDF in the format `form`, with proof under checkpoint `head`."""
     one, place = posted.notice, posted.place
     parts = page_queries.parts(posted.entry)
     facts = page_queries.facts_of(parts)
@@ -57,7 +57,7 @@ def notice(posted: Posted, head: Signed, form: str, base_url: str) -> Data:
 
 
 def lacking(posted: Posted) -> list[str]:
-    """The characters of a notice's sheet that the fonts lack, to be added by hand."""
+    """Return the characters in a notice that the PDF fonts lack, which must be written in by hand."""
     facts = page_queries.facts_of(page_queries.parts(posted.entry))
     with force_chinese():
         shown = [showing.title(posted.notice), showing.sentence(posted.entry), _shown(posted.entry, facts)]
@@ -65,7 +65,7 @@ def lacking(posted: Posted) -> list[str]:
 
 
 def disclosure(leaf: page_queries.Leaf, head: Signed, base_url: str) -> Data:
-    """Any entry of the log on paper: what its page shows, and where it stands."""
+    """Return the template data for a log entry's PDF, with proof under checkpoint `head`."""
     parts = page_queries.parts(leaf.entry)
     facts = page_queries.facts_of(parts)
     proof = _proof(leaf.log.code, leaf.entry, head, base_url)
@@ -85,7 +85,10 @@ def disclosure(leaf: page_queries.Leaf, head: Signed, base_url: str) -> Data:
 
 
 def _shown(entry: LogEntry, facts: dict[str, Any] | None, *, whole: bool = False) -> Data:
-    """A table at a glance where there is one, the rule pack, else all facts. `whole`: the facts in any case."""
+    """Return an entry's facts as print data: the cycle rules, plus a summary table or else all the facts.
+
+    `whole` includes all facts and hashes even if there is a summary.
+    """
     if facts is None:
         return {"tables": [], "block": None, "more": str(_("这部分内容已依法遮盖。"))}
     pack = showing.pack_shown(facts)
@@ -102,7 +105,7 @@ def _shown(entry: LogEntry, facts: dict[str, Any] | None, *, whole: bool = False
 
 
 def _notes(one: Notice) -> str:
-    """What has changed since it was first hung, and what may still."""
+    """Return the printed notes saying that a notice was extended or that its deadline is provisional."""
     longer = period_queries.of_notice(one.id)
     notes = []
     if longer:
@@ -118,7 +121,7 @@ def _notes(one: Notice) -> str:
 
 
 def _office(place: Place) -> str:
-    """Whose seal belongs on it."""
+    """Return the name of the area's issuing body, for the seal line."""
     if place.level == "community":
         return str(_("%(place)s居民委员会（盖章）", place=place.name))
     if place.level == "subdistrict":

@@ -1,7 +1,7 @@
-"""Making the printed sheets of notices: once each, after the log's head that covers them is signed.
+"""Generate each notice's PDFs once a checkpoint covering it is signed.
 
-Typesetting runs outside any write transaction; the bytes are stored in one short act. A pass is bounded, starts
-where the last one ended, and what a crash left undone the next pass makes.
+Typesetting runs outside the write transaction, and storing takes one short one. Each pass is bounded and resumes
+where the last ended, including after a crash.
 """
 
 from __future__ import annotations
@@ -25,11 +25,13 @@ from micro_projects.web.transactions import begin_write
 
 log = logging.getLogger(__name__)
 MOST = 20
-"""Notices in one pass."""
+"""The maximum number of notices per pass."""
 
 
 class Progress:
-    """How far this process has come: every notice up to `done` has its sheets; `failed` ones are left to doctor."""
+    """This process's progress: notices up to id `done` have PDFs, and `failed` ones are left for `doctor` to
+    report.
+    """
 
     def __init__(self) -> None:
         self.done = 0
@@ -38,12 +40,12 @@ class Progress:
 
 
 def make_due(app: Flask) -> int:
-    """Make the sheets that are missing for notices under a signed head; for how many notices it was done."""
+    """Generate the missing PDFs of up to `MOST` signed notices; return how many notices were completed."""
     progress: Progress = app.extensions.setdefault("sheets", Progress())
     with app.app_context():
         db.session.rollback()
         newest, longer = sheet_queries.newest()
-        if longer != progress.longer:  # what hangs on the wall says until when: it is printed anew
+        if longer != progress.longer:  # a period was extended, so the printed deadline is out of date
             progress.done, progress.longer = 0, longer
         if newest == progress.done:
             return 0
@@ -61,11 +63,11 @@ def make_due(app: Flask) -> int:
 
 
 def _made(code: str) -> bool:
-    """Whether it could be done; what is wrong with one notice does not keep the others from the wall."""
+    """Generate and store one notice's PDFs; on any error, log it and return False so that other notices proceed."""
     try:
         edition = sheet_queries.edition(
             queries.notice(code).id
-        )  # before reading: what comes meanwhile is made next
+        )  # read first, so that a concurrent extension triggers another edition
         posted = page_queries.posted(code)
         head = sheet_queries.newest_head(posted.notice.log_id, posted.notice.log_index)
         forms = {form: _printed(posted, head, form) for form in FORMS}

@@ -1,4 +1,4 @@
-"""The printed sheets of a notice: their bytes, made once after signing, and anew when its period became longer."""
+"""The table of notice PDFs, generated after signing and again after each extension."""
 
 from datetime import datetime
 
@@ -9,11 +9,11 @@ from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 FORMS = ("a4", "a3", "large")
-"""For the board, as a poster, in large print."""
+"""The PDF formats: notice board, poster and large print."""
 
 
 class NoticeSheet(Base):
-    """One form of a notice on paper, and the signed head of the log it was made at."""
+    """A notice's PDF in one format, with the log checkpoint printed on it."""
 
     __tablename__ = "notice_sheet"
     __table_args__ = (
@@ -26,11 +26,11 @@ class NoticeSheet(Base):
     notice_id: Mapped[int] = mapped_column(ForeignKey("notice.id"))
     form: Mapped[str]
     edition: Mapped[int] = mapped_column(default=0, server_default="0")
-    """How often the period had been made longer: what hangs on the wall says until when one can object."""
+    """The number of extensions at the time. Each needs a new edition, because the deadline is printed."""
     pdf: Mapped[bytes | None]
-    """None once something on it had to be withheld: bytes can only be destroyed, never changed."""
+    """None once part of the content was permanently redacted. The bytes can be erased but never changed."""
     sha256: Mapped[bytes]
-    """Of `pdf`; the posting report disclosed names it."""
+    """The hash of `pdf`, which published posting reports cite."""
     log_size: Mapped[int]
     log_root: Mapped[bytes]
     made_at: Mapped[datetime]

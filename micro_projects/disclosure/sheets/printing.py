@@ -1,4 +1,4 @@
-"""What stands on a printed sheet: plain data for the templates of ``templates/print`` (binding: Chinese)."""
+"""Plain data for the print templates in `templates/print`. The Chinese text is binding."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.web.pdf.render import draw_qr_code
 
 @dataclass(frozen=True, slots=True)
 class Proof:
-    """What a sheet says of itself, so that it can be checked without this server: hashes are raw bytes."""
+    """The data printed on a notice so that it can be verified independently. Hashes are raw bytes."""
 
     base_url: str
     log: str
@@ -29,11 +29,11 @@ class Proof:
     size: int
     root: bytes
     key: bytes
-    """The public key that signed `size` and `root`; empty where the log ended without a signed head."""
+    """The public key that signed `size` and `root`; empty if the log ended without a checkpoint."""
 
     @property
     def short_address(self) -> str:
-        """What can be typed."""
+        """Return the verification URL without its fragment, short enough to type."""
         return readable(self._page)
 
     @property
@@ -42,7 +42,7 @@ class Proof:
 
     @property
     def address(self) -> str:
-        """What the square code holds: its fragment stays on the phone (docs/evidence.md)."""
+        """Return the URL for the QR code. Its fragment holds the hashes and is never sent to the server."""
         if not self.key:
             return self._page
         return checking.address(
@@ -54,12 +54,12 @@ _USUAL = Pack()
 
 
 def grouped(digest: str) -> str:
-    """Hexadecimal in groups of eight, for comparing by eye."""
+    """Split a hex digest into groups of eight for comparison by eye."""
     return " ".join(digest[n : n + 8] for n in range(0, len(digest), 8))
 
 
 def qr(proof: Proof) -> Data:
-    """The square code with what it is for."""
+    """Return the template data for a notice's QR code: SVG, alt text, caption and explanation."""
     return {
         "svg": draw_qr_code(proof.address),
         "alt": str(_("二维码：%(address)s", address=proof.short_address)),
@@ -75,7 +75,7 @@ def qr(proof: Proof) -> Data:
 
 
 def evidence(proof: Proof, code: str = "") -> list[list[str]]:
-    """What proves the sheet, line by line."""
+    """Return the [label, value] rows of a printout's proof section: log position, hashes and verification URL."""
     lines = [(_("公示编号"), code)] if code else []
     lines += [
         (_("公开日志"), _("%(log)s 第 %(n)s 条", log=proof.log, n=proof.index)),
@@ -92,11 +92,11 @@ def evidence(proof: Proof, code: str = "") -> list[list[str]]:
     return [[str(label), str(value)] for label, value in lines]
 
 
-# -- disclosed facts --------------------------------------------------------------------------------------
+# Published facts
 
 
 def block(shown: Block, *, hashes: bool = True) -> Data:
-    """Facts as the web shows them; without `hashes` on the board, where the one content hash stands for them."""
+    """Convert a block of facts to print template data, omitting hash values unless `hashes` is set."""
     lines = [(label, one) for label, one in shown.lines if hashes or one.kind != "hash"]
     return {
         "title": shown.title,
@@ -108,7 +108,7 @@ def block(shown: Block, *, hashes: bool = True) -> Data:
 
 
 def table(shown: Table, *, hashes: bool = True) -> Data:
-    """A table with the share of the width each column gets."""
+    """Convert a fact table to print template data with column widths, omitting hash columns unless `hashes` is set."""
     kept = [n for n in range(len(shown.columns)) if hashes or not _hashes(row[n] for row in shown.rows)]
     rows = [[_text(row[n]) for n in kept] for row in shown.rows]
     return listing(shown.title, [shown.columns[n] for n in kept], rows)
@@ -119,12 +119,12 @@ def _hashes(cells: Iterable[FormattedFact | None]) -> bool:
 
 
 def packs(parts: Sequence[PackPart], before: int | None) -> list[Data]:
-    """A rule pack as tables, one for each group; `before` is the year it is compared with."""
+    """Return the cycle rules as print tables, one per group. `before` is the year they are compared with."""
     columns = [(_("规则"), "text"), (_("内容（没有注明来源的，是系统默认）"), "text")]
     return [
         listing(
             part.title,
-            [("", "text"), ("", "text")] if n else columns,  # said once: the sheet stays small
+            [("", "text"), ("", "text")] if n else columns,  # headings only once, to save space
             [[line.label, _with(line, before) + _from(line)] for line in part.lines],
         )
         for n, part in enumerate(parts)
@@ -145,11 +145,11 @@ def _text(cell: FormattedFact | None) -> str:
     return cell.text if cell else ""
 
 
-# -- the sheets -------------------------------------------------------------------------------------------
+# Objection and contact details
 
 
 def ways(base_url: str, code: str, place: Any, pack: Pack = _USUAL) -> Data:
-    """How to object, and until when it is answered."""
+    """Return the print data explaining how to object to a notice and when to expect a reply."""
     address = place.address or str(_("社区服务窗口"))
     ways_ = [
         (_("窗口"), _("%(address)s，请带身份证，工作人员代办。", address=address)),
@@ -172,7 +172,7 @@ def ways(base_url: str, code: str, place: Any, pack: Pack = _USUAL) -> Data:
 
 
 def contact(base_url: str, code: str, place: Any) -> Data:
-    """Where to ask, when nothing waits for the notice."""
+    """Return the print data with contact details, for a notice that has no objection period."""
     lines = [
         (_("窗口"), place.address or _("社区服务窗口")),
         (_("电话"), place.phone or "—"),

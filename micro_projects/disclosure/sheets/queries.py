@@ -1,4 +1,4 @@
-"""What is asked about printed sheets: which are missing, a sheet's bytes, the signed head that covers an entry."""
+"""Queries for notice PDFs and the checkpoints printed on them."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from micro_projects.kernel.tlog import merkle
 
 
 class Signed(NamedTuple):
-    """A signed head and the newest key that signed it."""
+    """A checkpoint's size and root, with the newest key that signed it."""
 
     size: int
     root: bytes
@@ -30,25 +30,28 @@ class Signed(NamedTuple):
 
 
 NEVER_SIGNED = Signed(0, merkle.EMPTY_ROOT, b"")
-"""Of a log that ended without a signed head."""
+"""The placeholder for a log that ended without a checkpoint."""
 
 
 def newest() -> tuple[int, int]:
-    """The ids of the newest notice and of the newest period made longer; 0 when there is none."""
+    """Return the ids of the newest notice and the newest extension, with 0 for none."""
     longer = select(func.max(NoticeExtension.id)).scalar_subquery()
     row = db.session.execute(select(func.max(Notice.id), longer)).one()
     return row[0] or 0, row[1] or 0
 
 
 def edition(notice_id: int) -> int:
-    """How often a notice's period has been made longer."""
+    """Return a notice's current PDF edition, which is the number of times it was extended."""
     query = select(func.count()).select_from(NoticeExtension).where(NoticeExtension.notice_id == notice_id)
     return db.session.scalar(query) or 0
 
 
 def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, str, bool]]:
-    """Notices after an id that lack a sheet, or with `now` one that names the end that holds: id, code, and whether
-    it can be made (a signed head, `newest_head`; anew only while nothing of it is withheld); oldest first."""
+    """Return (id, code, ready) for the notices with ids above `after` that lack a PDF, oldest first.
+
+    With `now`, running notices whose PDFs predate an extension are included. `ready` requires a checkpoint
+    (`newest_head`) and, for a new edition, no redacted part.
+    """
     longer = (
         select(func.count())
         .select_from(NoticeExtension)
@@ -69,7 +72,8 @@ def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, s
         .correlate(Notice)
         .scalar_subquery()
     )
-    waits = _withheld() & exists().where(NoticeSheet.notice_id == Notice.id)  # an appeal may bring it back
+    # an appeal may restore the content
+    waits = _withheld() & exists().where(NoticeSheet.notice_id == Notice.id)
     ready = ((head > Notice.log_index) | (Notice.log_id < _current())) & ~waits
     query = (
         select(Notice.id, Notice.code, func.coalesce(ready, False))
@@ -80,17 +84,23 @@ def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, s
 
 
 def _current() -> ColumnElement[int]:
-    """The id of the log that is written to; those before it are never signed again."""
+    """Return a subquery for the current log's id. Earlier logs are never signed again."""
     return select(func.max(Log.id)).scalar_subquery()
 
 
 def newest_head(log_id: int, index: int) -> Signed:
-    """The newest signed head, when it covers the entry or its log has ended; refused else."""
+    """Return the log's newest checkpoint.
+
+    Raises `Refused` if it does not cover `index` and the log is still active.
+    """
     return _head(log_id, index, newest=True)
 
 
 def first_head(log_id: int, index: int) -> Signed:
-    """The first signed head that covers the entry, or the last of a log that ended before it; refused else."""
+    """Return the first checkpoint covering `index`, or the last one of a log that ended without covering it.
+
+    Raises `Refused` if the entry is still waiting to be signed.
+    """
     return _head(log_id, index, newest=False)
 
 
@@ -114,7 +124,7 @@ def _head(log_id: int, index: int, *, newest: bool) -> Signed:
 
 
 def forms_made(notice_id: int) -> dict[str, int]:
-    """The size in bytes of each form of a notice's sheet that was made; 0 when it is not given out."""
+    """Return the size in bytes of each of a notice's PDFs by format; 0 if it is unavailable due to redaction."""
     return {row[0]: row[1] for row in db.session.execute(*_select_forms_made(notice_id))}
 
 
@@ -124,12 +134,12 @@ def _select_forms_made(notice_id: int) -> Select[*tuple[Any, ...]]:
         select(NoticeSheet.form, case((_withheld(), 0), else_=func.coalesce(func.length(NoticeSheet.pdf), 0)))
         .join(Notice, Notice.id == NoticeSheet.notice_id)
         .where(NoticeSheet.notice_id == notice_id)
-        .order_by(NoticeSheet.edition)  # the newest of each form stays
+        .order_by(NoticeSheet.edition)  # the newest edition of each format wins
     )
 
 
 def _withheld() -> ColumnElement[bool]:
-    """Whether a part of what the sheet shows is withheld."""
+    """Return the SQL condition that a part of a `Notice` is redacted."""
     return (
         exists()
         .where(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index)
@@ -138,14 +148,14 @@ def _withheld() -> ColumnElement[bool]:
 
 
 class Sheet(NamedTuple):
-    """A sheet's bytes and hash; `pdf` is None while a part of what it shows is withheld."""
+    """A notice PDF and its hash. `pdf` is None while any part of the notice is redacted."""
 
     pdf: bytes | None
     sha256: bytes
 
 
 def sheet(code: str, form: str) -> Sheet | None:
-    """One form of a notice's sheet."""
+    """Return the newest PDF of the notice `code` in this format, or None if it has not been generated."""
     query = (
         select(case((_withheld(), None), else_=NoticeSheet.pdf), NoticeSheet.sha256)
         .join(Notice, Notice.id == NoticeSheet.notice_id)
@@ -158,7 +168,7 @@ def sheet(code: str, form: str) -> Sheet | None:
 
 
 def hash_of(notice_id: int) -> bytes | None:
-    """The SHA-256 of a notice's A4 sheet."""
+    """Return the SHA-256 of a notice's newest A4 PDF, or None."""
     return db.session.scalar(
         select(NoticeSheet.sha256)
         .where(NoticeSheet.notice_id == notice_id, NoticeSheet.form == "a4")
@@ -168,7 +178,7 @@ def hash_of(notice_id: int) -> bytes | None:
 
 
 def photo_hash(file_id: int | None) -> bytes | None:
-    """The SHA-256 of a stored photo; None when there is none of that id."""
+    """Return the SHA-256 of a stored photo, or None if there is no such photo."""
     if file_id is None:
         return None
     query = select(File.sha256).where(File.id == file_id, File.media == PHOTO)

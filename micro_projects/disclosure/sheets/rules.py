@@ -1,4 +1,4 @@
-"""Why a sheet is not there, or a posting is not taken."""
+"""Errors for unavailable notice PDFs and invalid posting reports."""
 
 from __future__ import annotations
 

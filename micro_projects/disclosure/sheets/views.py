@@ -1,4 +1,4 @@
-"""What can be printed of a notice and of any disclosure: PDF files, made before anybody asks or the same each time."""
+"""PDF downloads for notices (generated in advance) and log entries (generated reproducibly on request)."""
 
 from __future__ import annotations
 
@@ -23,28 +23,28 @@ from micro_projects.web.pdf.render import typeset
 @bp.get("/notices/<code>.pdf")
 @allow("notice.read")
 def sheet(code: str) -> Any:
-    """The A4 sheet for the board."""
+    """Serve a notice's A4 PDF for the notice board."""
     return _sheet(code, "a4", code)
 
 
 @bp.get("/notices/<code>/poster.pdf")
 @allow("notice.read")
 def poster(code: str) -> Any:
-    """The same as an A3 poster."""
+    """Serve a notice's A3 poster PDF."""
     return _sheet(code, "a3", f"{code}-A3")
 
 
 @bp.get("/notices/<code>/large.pdf")
 @allow("notice.read")
 def large(code: str) -> Any:
-    """The same in large print."""
+    """Serve a notice's large-print PDF."""
     return _sheet(code, "large", f"{code}-large")
 
 
 @bp.get("/notices/<code>/print")
 @allow("notice.read")
 def sheet_before(code: str) -> Any:
-    """Where the sheet was until it became a file."""
+    """Redirect the former print page URL to the notice's PDF."""
     return redirect(url_for("notices.sheet", code=code), 301)
 
 
@@ -62,7 +62,7 @@ def _sheet(code: str, form: str, name: str) -> Response:
 @bp.get("/disclosures/<log>/<int:index>.pdf")
 @allow("disclosure.read")
 def disclosure_pdf(log: str, index: int) -> Any:
-    """One disclosure on paper, under the first signed head that covers it: the same bytes whenever it is asked for."""
+    """Generate a log entry's PDF. It cites the first checkpoint covering the entry, so the bytes are reproducible."""
     leaf = page_queries.leaf(log, index)
     head = sheet_queries.first_head(leaf.log.id, index)
     with acquire_slot(), force_chinese():

@@ -1,1 +1,5 @@
-"""Signing the log: keys, heads, witnesses, a new log after a loss."""
+"""Signing of the public log: keys, checkpoints, witnesses and successor logs.
+
+A checkpoint (or "head") is a signed log size and Merkle root. Start with `signer.py`; `keys.py` manages the private
+key directory and `tlog_views.py` serves the public API.
+"""

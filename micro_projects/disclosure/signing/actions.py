@@ -1,6 +1,6 @@
-"""What is done to a log itself: a key is added or ends, a witness is named or heard, a new log goes on from an old.
+"""Write operations on the log itself: keys, witnesses, checkpoints, alarms and successor logs.
 
-Each is disclosed in the log, so that whoever follows it learns of it there, not from us.
+Changes of key, witness or log are published as entries, so that followers learn of them from the log.
 """
 
 from __future__ import annotations
@@ -45,19 +45,20 @@ BEGUN = {
         "公开日志%(old)s恢复备份后的内容，与签过名的前%(size)d条不一致；今后公开的内容记入新日志%(new)s。"
     ),
 }
-"""Why a new log begins."""
+"""The announcement of a successor log, by reason."""
 LEAVES = "leaves"
-"""The part of ``log.begun`` with the leaf hashes that the log before holds beyond its last signed head."""
+"""The part of `log.begun` that lists the previous log's leaf hashes after its last checkpoint."""
 MOST_AHEAD = timedelta(minutes=10)
-"""How far a witness's clock may be ahead of ours."""
+"""The tolerance for a witness's clock being ahead of ours."""
 MOST_OF_ONE = 24
-"""Lines kept of one witness on one head: the address is open to everybody, and a witness's key may be stolen."""
+"""The limit on cosignatures per witness and checkpoint, since the endpoint is public and a key may be stolen."""
 
 
 def add_key(by: Actor, log: Log, make: Callable[[int], bytes], now: datetime) -> LogKey:
-    """A new key signs beside the one in use, from the next head on; `make` the pair of a number, tell its public half.
+    """Start a key rotation: add, publish and return a key that signs alongside the current one.
 
-    The private half is on disk for good before the act commits; one that was rolled back is used the next time.
+    `make(number)` must store the private key durably and return the public key; a key left by a rollback is reused.
+    Raises `Refused` if the log was never signed or a rotation is under way.
     """
     place = _district()
     permit(by, "log.rotate", place.id, place.path)
@@ -77,7 +78,10 @@ def add_key(by: Actor, log: Log, make: Callable[[int], bytes], now: datetime) ->
 
 
 def end_key(by: Actor, log: Log, now: datetime) -> LogKey:
-    """The older of two keys signs no more, once the new one has signed, and been witnessed where anybody witnesses."""
+    """Finish a key rotation: retire the older key, publish that and return it.
+
+    Raises `Refused` until the new key has signed a checkpoint and, if there are witnesses, one has cosigned it.
+    """
     place = _district()
     permit(by, "log.rotate", place.id, place.path)
     active = [key for key in queries.keys(log.id) if key.until_size is None]
@@ -94,7 +98,7 @@ def end_key(by: Actor, log: Log, now: datetime) -> LogKey:
 
 
 def name_witness(by: Actor, line: str, title: str, now: datetime) -> LogWitness:
-    """Somebody's cosignatures count from now on; `line` is the key line they gave us."""
+    """Register, publish and return a witness from its key line. Raises `Refused` if invalid or already registered."""
     place = _district()
     permit(by, "log.witness", place.id, place.path)
     try:
@@ -116,10 +120,10 @@ def name_witness(by: Actor, line: str, title: str, now: datetime) -> LogWitness:
 def cosign(
     head: LogCheckpoint, text: str, lines: Sequence[str], now: datetime, real: datetime | None = None
 ) -> int:
-    """Keep the cosignatures that named witnesses left on a signed head; how many were new. All or none.
+    """Verify and store witness cosignature lines for a checkpoint; return how many were new.
 
-    Anybody may bring them: what counts is whose they are. `text` is the head's checkpoint.
-    `real`: the time that witnesses tell, where `now` may be a demo's.
+    Anyone may submit them. Raises `Refused` if any is invalid, unregistered or dated in the future. `text` is the
+    checkpoint's body, and `real` is the actual time when `now` is a demo's.
     """
     known = queries.witness_keys()
     kept = queries.cosigned_at(head.log_id, head.size)
@@ -150,12 +154,11 @@ def cosign(
 
 
 def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, now: datetime) -> Log:
-    """A new log goes on from `log`; its first entry names the old one, what was signed of it, and what is lost.
+    """Create and return a successor to `log`, whose first entry records what was signed and what is lost.
 
-    It names the leaves that no head of the old one covers, so that those entries can be proven too. How things stand
-    follows (`standing.begin`), so that the new log can be checked alone.
-
-    `why` is a key of `BEGUN`; `last` the last head signed of the old log, None when nothing was.
+    That entry lists the old log's unsigned leaves so that they can still be proven. The current state follows
+    (`standing.begin`), so that the new log can be verified on its own. `why` is a key of `BEGUN`; `last` is the old
+    log's last checkpoint, if any.
     """
     place = _district()
     permit(by, "log.succeed", place.id, place.path)
@@ -163,7 +166,7 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     end_alarms(by, log.id, now)
     begun = begin_log(_next_code(log), host, now)
     lost = why == "restored" and signed > present
-    kept = queries.signed_size(log.id)  # what stands after them may have been disclosed since the restore
+    kept = queries.signed_size(log.id)  # later entries may have been published since the restore
     facts = {
         "why": why,
         "log": begun.code,
@@ -190,7 +193,7 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
 def store_head(
     by: Actor, log_id: int, head: Checkpoint, signed: str, first: bytes | None, now: datetime
 ) -> None:
-    """Let everybody read a head the signer has signed; with the log's first one, also its key (`first`, 32 bytes)."""
+    """Store a signed checkpoint. For the log's first checkpoint, `first` is the 32-byte public key to store too."""
     _permit_signer(by)
     if first is not None:
         db.session.add(LogKey(log_id=log_id, number=1, public=first, from_size=0, from_at=now))
@@ -198,14 +201,14 @@ def store_head(
 
 
 def raise_alarm(by: Actor, log_id: int, what: str, now: datetime) -> None:
-    """The signer refuses a log, for a reason of `models.ALARMS`; an alarm for another reason is over."""
+    """Record that the signer refuses to sign a log for a reason in `models.ALARMS`, ending any earlier alarm."""
     _permit_signer(by)
     end_alarms(by, log_id, now)
     db.session.add(LogAlarm(log_id=log_id, at=now, what=what))
 
 
 def end_alarms(by: Actor, log_id: int, now: datetime) -> None:
-    """What was wrong with a log is over."""
+    """Mark a log's open signing alarms as resolved."""
     _permit_signer(by)
     db.session.execute(
         update(LogAlarm).where(LogAlarm.log_id == log_id, LogAlarm.over_at.is_(None)).values(over_at=now)
@@ -218,7 +221,7 @@ def _permit_signer(by: Actor) -> None:
 
 
 def _next_code(log: Log) -> str:
-    """``QH`` is followed by ``QH-2``, and that by ``QH-3``."""
+    """Return the code for a successor log: `QH` is followed by `QH-2`, then `QH-3`."""
     codes = set(db.session.scalars(select(Log.code)))
     stem = require_found(db.session.scalar(select(Log.code).order_by(Log.id).limit(1)), refusals.NO_LOG_YET)
     number = 2

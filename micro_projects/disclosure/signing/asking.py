@@ -1,4 +1,4 @@
-"""Asking a witness that waits for logs (C2SP tlog-witness) to cosign the newest signed head."""
+"""Request a cosignature of the newest checkpoint from a C2SP tlog-witness server."""
 
 from __future__ import annotations
 
@@ -23,7 +23,11 @@ NO_ANSWER = Refusal(
 
 
 def ask(code: str, address: str, client: httpx.Client | None = None) -> int:
-    """Send the head with its proof; keep the cosignatures that come back. How many were new."""
+    """Send a log's newest checkpoint to the witness at `address`; store its cosignatures and return how many are
+    new.
+
+    Raises `Refused` if the witness is unreachable or declines.
+    """
     row = log_queries.signed(code)
     head = require_found(row.checkpoint, refusals.NO_LOG_YET)
     text, _signatures = note.split(head.note)
@@ -31,7 +35,7 @@ def ask(code: str, address: str, client: httpx.Client | None = None) -> int:
     url = address.rstrip("/") + "/add-checkpoint"
     with client or httpx.Client(timeout=SECONDS, follow_redirects=False) as asking:
         answer = _send(asking, url, head, known)
-        if answer.status_code == 409:  # it remembers another size than we do
+        if answer.status_code == 409:  # the witness last saw a different size
             told = answer.text.strip()
             require(
                 told.isascii() and told.isdigit() and len(told) < 20 and int(told) <= head.size,

@@ -1,7 +1,6 @@
-"""Whether the signer may begin another log: its first entry must say what this signer signed last of the one before.
+"""Check that a new log's first entry cites the last checkpoint this signer made of the previous log.
 
-Without this, whoever writes to the database could leave a log that no longer suits them, and have the next one signed
-as if nothing had been before.
+Otherwise anyone with database access could abandon an inconvenient log and have a fresh one signed.
 """
 
 from __future__ import annotations
@@ -21,7 +20,10 @@ from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
 
 
 def why_not(head: Head, folder: Path) -> str:
-    """Why `head` does not go on from what this folder remembers; empty when it does, or when nothing is remembered."""
+    """Return why the signer must not sign the new log `head`, given the checkpoints saved in `folder`.
+
+    Return an empty string if it continues them or none are saved.
+    """
     remembered = [code for code in log_keys.remembered(folder) if code != head.code]
     if not remembered:
         return ""
@@ -38,7 +40,7 @@ def why_not(head: Head, folder: Path) -> str:
 
 
 def _begun(log_id: int) -> dict[str, Any]:
-    """The facts of a log's first entry, when it is the one that goes on from another log."""
+    """Return the facts of a log's opening `log.begun` entry, or an empty dict if it has none."""
     entry, part = db.session.get(LogEntry, (log_id, 0)), db.session.get(ContentPart, (log_id, 0, "facts"))
     if entry is None or entry.kind != "log.begun" or part is None or part.body is None:
         return {}
@@ -47,7 +49,7 @@ def _begun(log_id: int) -> dict[str, Any]:
 
 
 def _last(folder: Path, code: str) -> Checkpoint | None:
-    """What is remembered of a log; None when that cannot be read: its loss is then why another one began."""
+    """Return the signer's saved checkpoint for a log, or None if it is missing or unreadable."""
     try:
         return parse(note.split(log_keys.kept(folder, code) or "")[0])
     except note.BadNote:

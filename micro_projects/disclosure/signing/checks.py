@@ -1,4 +1,4 @@
-"""Invariant 10 on what is signed: every head is the tree's, signed by the log's keys, remembered by its signer."""
+"""Data integrity checks for invariant 10: checkpoints, cosignatures, the signer's state and log succession."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ SIGNED = "10 signed"
 
 
 def heads() -> Iterator[Finding]:
-    """Each signed head has the root that its entries make, and a note that says so with the right signatures."""
+    """Yield a finding for each checkpoint with a wrong root, body or signature."""
     for log in _logs():
         made = dict(_roots(log))
         known = log_queries.keys(log.id)
@@ -46,7 +46,7 @@ def heads() -> Iterator[Finding]:
 
 
 def _roots(log: Log) -> Iterator[tuple[int, bytes]]:
-    """The root at every signed size, from the entries: their hashes are folded once, in order."""
+    """Yield (size, root) at each checkpoint size, recomputed from the entries in one pass."""
     wanted = iter(
         db.session.scalars(
             select(LogCheckpoint.size).where(LogCheckpoint.log_id == log.id).order_by(LogCheckpoint.size)
@@ -66,7 +66,7 @@ def _roots(log: Log) -> Iterator[tuple[int, bytes]]:
 
 
 def cosignatures() -> Iterator[Finding]:
-    """Each cosignature kept is its witness's, over that head, at that time."""
+    """Yield a finding for each stored cosignature that does not match its witness, checkpoint or time."""
     witnesses = {w.id: cosignature.Verifier(w.name, w.public) for w in log_queries.named()}
     query = select(LogCosignature, LogCheckpoint.note).join(
         LogCheckpoint,
@@ -84,7 +84,7 @@ def cosignatures() -> Iterator[Finding]:
 
 
 def signer() -> Iterator[Finding]:
-    """The signer goes on signing, remembers what it signed, and nobody else can read its keys."""
+    """Yield findings if signing has stalled, or the signer's keys or saved checkpoint are missing or exposed."""
     head = log_queries.head()
     if head is None:
         return
@@ -124,9 +124,9 @@ def _is_remembered(head: log_queries.Head, folder: Path) -> bool:
 
 
 def _was_being_signed(head: log_queries.Head, folder: Path) -> bool:
-    """Whether a later head of this tree is remembered, and is stored or being stored: the signer goes on meanwhile.
+    """Return whether the saved checkpoint is ahead of `head` only because the signer is working concurrently.
 
-    Asked in the order in which it works, so that nobody waits for it: it may stand still.
+    State is read in the order the signer writes it and without waiting for its lock, as it may be stalled.
     """
     last = signing.memory(head, folder)
     if last is None or last.size <= head.signed:
@@ -138,7 +138,7 @@ def _was_being_signed(head: log_queries.Head, folder: Path) -> bool:
 
 
 def succession() -> Iterator[Finding]:
-    """Only the newest log grows; each but the first begins by naming the one it goes on from."""
+    """Yield a finding if a log grew after being succeeded, or its successor does not open by citing it."""
     logs = _logs()
     for before, log in pairwise(logs):
         last = db.session.scalar(select(func.max(LogEntry.issued_at)).where(LogEntry.log_id == before.id))

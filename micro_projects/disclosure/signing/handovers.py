@@ -1,4 +1,4 @@
-"""What shows that a key handed over to the next: the new one disclosed, under a head that the old one signed."""
+"""Proofs of key rotation: the entry announcing each new key, under a checkpoint that the old key signed."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ from micro_projects.kernel.tlog import merkle
 
 
 def within(log: Log, size: int) -> list[dict[str, Any]]:
-    """Those among a log's first `size` entries, oldest first, each under the first head that covers it."""
+    """Return the proofs of the key rotations in a log's first `size` entries, oldest first.
+
+    Each has the announcing entry, the first checkpoint covering it, that checkpoint's keys and an inclusion proof.
+    """
     every, found = queries.keys(log.id), []
     for index in (key.from_size for key in every[1:] if key.from_size < size):
         head, entry = queries.covering(log.id, index), db.session.get_one(LogEntry, (log.id, index))
@@ -36,5 +39,5 @@ def within(log: Log, size: int) -> list[dict[str, Any]]:
 
 
 def written(handovers: Sequence[dict[str, Any]]) -> bytes:
-    """As the log's address and a bundle give them."""
+    """Serialise key rotation proofs as JSON, as served by the API and stored in evidence bundles."""
     return json.dumps({"handovers": handovers}, ensure_ascii=False, separators=(",", ":")).encode()

@@ -1,7 +1,7 @@
-"""The signer's own folder: private keys, and beside them the last head it signed. Never in the database or a back-up.
+"""The signer's directory of private keys and last signed checkpoints. It is never in the database or a backup.
 
-``log-<code>-<n>.key`` is a private key, ``log-<code>.checkpoint`` the note signed last. Both survive a crash: each is
-written apart, synced, renamed, and the folder is synced, before anybody else learns of it.
+`log-<code>-<n>.key` is a private key and `log-<code>.checkpoint` the last signed note. Both are written atomically
+and synced before use, so they survive a crash.
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ _LOCK = "log.lock"
 
 
 class Exposed(Exception):  # noqa: N818 - read by a person at start
-    """One line: which file of the signer others may read or change, and what to do."""
+    """A signer file has the wrong owner or permissions. The message names it and the fix."""
 
 
 def check(folder: Path) -> None:
-    """Refuse (`Exposed`) a folder or file of the signer that is not its own, or that others may read."""
+    """Raise `Exposed` if the key directory or a file in it has another owner or is accessible to others."""
     if not folder.exists():
         return
     for path in (folder, *files(folder)):
@@ -38,7 +38,7 @@ def check(folder: Path) -> None:
 
 
 def exposed(folder: Path) -> str:
-    """What `check` refuses, in its one line; empty when all is well."""
+    """Return the error message from `check` for the key directory, or an empty string if it is secure."""
     try:
         check(folder)
     except Exposed as refusal:
@@ -47,13 +47,13 @@ def exposed(folder: Path) -> str:
 
 
 def files(folder: Path) -> list[Path]:
-    """The signer's files, by name."""
+    """Return the key and checkpoint files in the signer's directory, sorted by name."""
     return sorted(path for path in folder.glob("log-*") if _NAME.fullmatch(path.name))
 
 
 @contextmanager
 def alone(folder: Path) -> Iterator[None]:
-    """While this lasts no other process signs from this folder, or changes its keys."""
+    """Hold an exclusive lock on the key directory, so that no other process signs or changes keys."""
     folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     with os.fdopen(os.open(folder / _LOCK, os.O_RDWR | os.O_CREAT, 0o600)) as turn:
         fcntl.flock(turn, fcntl.LOCK_EX)
@@ -61,7 +61,10 @@ def alone(folder: Path) -> Iterator[None]:
 
 
 def is_taken(folder: Path) -> bool:
-    """Whether somebody is `alone` here now. It makes no lock: another account's would keep the signer out."""
+    """Return whether a process holds the key directory's lock.
+
+    This never creates the lock file, since one owned by another account would lock the signer out.
+    """
     try:
         with (folder / _LOCK).open("rb") as turn:
             fcntl.flock(turn, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -71,7 +74,7 @@ def is_taken(folder: Path) -> bool:
 
 
 def make(folder: Path, code: str, number: int, name: str) -> note.Signer:
-    """A new private key of log `code`, on disk for good; one left by an act that was rolled back is used."""
+    """Create, durably store and return a log's private key `number`, reusing one left by a rolled-back transaction."""
     left = read(folder, code, number)
     if left is not None and left.name == name:
         return left
@@ -81,7 +84,7 @@ def make(folder: Path, code: str, number: int, name: str) -> note.Signer:
 
 
 def read(folder: Path, code: str, number: int) -> note.Signer | None:
-    """A private key; None when it is not there or is no key."""
+    """Return a log's private key `number`, or None if it is missing, unreadable or invalid."""
     try:
         return note.parse_secret(_key(folder, code, number).read_text(encoding="utf-8").removesuffix("\n"))
     except (FileNotFoundError, PermissionError, ValueError):
@@ -89,7 +92,7 @@ def read(folder: Path, code: str, number: int) -> note.Signer | None:
 
 
 def signers(folder: Path, code: str) -> list[note.Signer]:
-    """Every private key of log `code` that is here."""
+    """Return all of a log's readable private keys in the directory."""
     numbers = (
         path.name.removeprefix(f"log-{code}-").removesuffix(".key")
         for path in files(folder)
@@ -100,7 +103,7 @@ def signers(folder: Path, code: str) -> list[note.Signer]:
 
 
 def destroy(folder: Path, code: str, number: int) -> None:
-    """Overwrite and remove a private key that signs no more."""
+    """Overwrite and delete a retired private key."""
     path = _key(folder, code, number)
     if path.exists():
         with path.open("r+b") as file:
@@ -111,12 +114,12 @@ def destroy(folder: Path, code: str, number: int) -> None:
 
 
 def keep(folder: Path, code: str, signed: str) -> None:
-    """Remember the note signed last; on disk for good when this returns."""
+    """Durably save `signed` as the log's last signed checkpoint."""
     atomic_file.write_atomically(_kept(folder, code), signed.encode())
 
 
 def kept(folder: Path, code: str) -> str | None:
-    """The note signed last; None when nothing was, or its memory is lost."""
+    """Return the text of the log's last saved checkpoint, or None if it is missing or unreadable."""
     try:
         return _kept(folder, code).read_text("utf-8", "replace")
     except (FileNotFoundError, PermissionError):
@@ -124,19 +127,19 @@ def kept(folder: Path, code: str) -> str | None:
 
 
 def forget(folder: Path, code: str) -> None:
-    """The note kept is not the one signed last: it lies beside the keys as ``….old``, and counts as lost."""
+    """Rename a log's stale saved checkpoint to `*.old`, so that it counts as lost."""
     path = _kept(folder, code)
     path.replace(path.with_name(f"{path.name}.old"))
 
 
 def remembered(folder: Path) -> list[str]:
-    """The codes of all logs that something was signed of from here."""
+    """Return the codes of the logs that have a saved checkpoint in the directory."""
     every = (path.name for path in files(folder))
     return [n.removeprefix("log-").removesuffix(".checkpoint") for n in every if n.endswith(".checkpoint")]
 
 
 def set_aside(folder: Path) -> None:
-    """Move everything of the signer into a folder of its own: a demo founded anew begins with a new log."""
+    """Move the signer's files into a new subdirectory, so that a recreated demo starts a new log."""
     found = files(folder)
     if not found:
         return

@@ -1,4 +1,4 @@
-"""What stands behind a signed log: its keys, its signed heads, who witnesses it, and what its signer refused."""
+"""Tables and triggers for log keys, checkpoints, witnesses, cosignatures and signing alarms."""
 
 from datetime import datetime
 
@@ -9,12 +9,15 @@ from micro_projects.db.triggers import add_check_trigger, append_only, never_del
 from micro_projects.extensions import Base
 
 ALARMS = ("fork", "shrunk", "key", "memory", "entries")
-"""Why nothing is signed: another tree, a shorter one; no private key, no memory of what was signed; entries
-that are not the tree's leaves."""
+"""The reasons for refusing to sign.
+
+In order: the tree diverged, the tree shrank, a private key is missing, the saved checkpoint is missing, entries do
+not match their leaves.
+"""
 
 
 class LogKey(Base):
-    """A public key of a log. The private half is a file that the signer alone reads."""
+    """A log's public key. The private key is a file that only the signer can read."""
 
     __tablename__ = "log_key"
     __table_args__ = (
@@ -25,18 +28,18 @@ class LogKey(Base):
 
     log_id: Mapped[int] = mapped_column(ForeignKey("log.id"), primary_key=True)
     number: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
-    """From 1; in the file's name."""
+    """The key's sequence number from 1, also used in its file name."""
     public: Mapped[bytes] = mapped_column(unique=True)
     from_size: Mapped[int]
-    """It signs every head larger than this."""
+    """The key signs checkpoints larger than this size."""
     from_at: Mapped[datetime]
     until_size: Mapped[int | None]
-    """The last head it signed; None while it signs."""
+    """The largest size the key may sign; None while it is active."""
     until_at: Mapped[datetime | None]
 
 
 class LogCheckpoint(Base):
-    """A signed head: at `size` entries the root was `root`."""
+    """A signed statement that the log's Merkle root was `root` at `size` entries."""
 
     __tablename__ = "log_checkpoint"
     __table_args__ = (
@@ -48,27 +51,27 @@ class LogCheckpoint(Base):
     size: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     root: Mapped[bytes]
     note: Mapped[str]
-    """The signed note, with the log's own signatures only."""
+    """The signed note, without witness cosignatures."""
     signed_at: Mapped[datetime]
 
 
 class LogWitness(Base):
-    """Somebody outside the operator whose cosignatures count, by the key they gave us."""
+    """An independent party whose cosignatures are accepted, with its public key."""
 
     __tablename__ = "log_witness"
     __table_args__ = (CheckConstraint("length(public) = 32", name="public"), UniqueConstraint("public"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     name: Mapped[str] = mapped_column(unique=True)
-    """As in its lines: ``witness.example/w1``."""
+    """The name in its signature lines, such as `witness.example/w1`."""
     title: Mapped[str]
-    """Who that is, for people."""
+    """The witness's display name."""
     public: Mapped[bytes]
     named_at: Mapped[datetime]
 
 
 class LogCosignature(Base):
-    """A witness saw this head, extending all it saw before, then."""
+    """A witness's signed statement that it saw this checkpoint and found it consistent with earlier ones."""
 
     __tablename__ = "log_cosignature"
     __table_args__ = (
@@ -79,13 +82,13 @@ class LogCosignature(Base):
     size: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     witness_id: Mapped[int] = mapped_column(ForeignKey("log_witness.id"), primary_key=True)
     seen_at: Mapped[datetime] = mapped_column(primary_key=True)
-    """The time that the witness signed."""
+    """The timestamp in the cosignature."""
     line: Mapped[str]
     received_at: Mapped[datetime]
 
 
 class LogAlarm(Base):
-    """The signer would not sign: since when, why, and when that was over."""
+    """A period during which the signer refused to sign, with the reason."""
 
     __tablename__ = "log_alarm"
     __table_args__ = (CheckConstraint(f"what IN {ALARMS}", name="what"),)
@@ -116,7 +119,7 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if="OLD.over_at IS NOT NULL OR NEW.log_id <> OLD.log_id OR NEW.at <> OLD.at OR NEW.what <> OLD.what",
 )
-# Invariant 10: no head past the log's end, and each larger than all before it.
+# Invariant 10: a checkpoint cannot exceed the log's size and must be larger than all earlier ones.
 add_check_trigger(
     "log_checkpoint_within",
     "log_checkpoint",
@@ -129,7 +132,7 @@ add_check_trigger(
     when="INSERT",
     sqlite_if="EXISTS (SELECT 1 FROM log_checkpoint c WHERE c.log_id = NEW.log_id AND c.size >= NEW.size)",
 )
-# A log that was succeeded grows no more.
+# A log that has a successor cannot grow.
 add_check_trigger(
     "log_succeeded", "log", when="UPDATE", sqlite_if="EXISTS (SELECT 1 FROM log l WHERE l.id > OLD.id)"
 )

@@ -1,4 +1,4 @@
-"""What is signed of a log, by which keys, who witnessed it: a fixed number of statements each."""
+"""Queries on checkpoints, keys and witnesses, each with a fixed number of SQL statements."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ from micro_projects.kernel.tlog import cosignature, note, tiles
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 
 PATIENCE = timedelta(seconds=60)
-"""How long an entry may wait for its signature before something is wrong."""
+"""How long an entry may stay unsigned before signing counts as stalled."""
 
 MOST_SHOWN = 20
-"""Entries on a log's page that wait for their signature."""
+"""The maximum number of unsigned entries listed on a log's page."""
 
 
 class Head(NamedTuple):
-    """The log written to now: how long it is, how far it is signed, whether the signer refuses."""
+    """The current log's status: its size, signed size and any alarm."""
 
     id: int
     code: str
@@ -41,11 +41,11 @@ class Head(NamedTuple):
     size: int
     signed: int
     alarm: int | None
-    """Of an alarm that is not over."""
+    """The id of the open alarm, if any."""
 
 
 def head() -> Head | None:
-    """The newest log's head, in one statement; None before the first log."""
+    """Return the current log's size and signing status in one query, or None if there is no log."""
     row = db.session.execute(*_head()).first()
     return Head(*row) if row else None
 
@@ -63,13 +63,13 @@ def _head() -> Select[Any]:
 
 
 def waiting_since(head: Head) -> datetime | None:
-    """When the oldest entry that is not signed was disclosed."""
+    """Return when the oldest unsigned entry was published, or None if all are signed."""
     query = select(LogEntry.issued_at).where(LogEntry.log_id == head.id, LogEntry.index == head.signed)
     return db.session.scalar(query) if head.size > head.signed else None
 
 
 def signing_failed(now: datetime) -> bool:
-    """Whether the signer refuses, or an entry has been waiting too long. Two statements."""
+    """Return whether the signer has an open alarm or an entry has been unsigned for too long, in two queries."""
     newest = head()
     if newest is None:
         return False
@@ -78,25 +78,25 @@ def signing_failed(now: datetime) -> bool:
 
 
 class Signed(NamedTuple):
-    """A log with one of its signed heads; None before the first."""
+    """A log with its newest checkpoint, which is None until it is first signed."""
 
     log: Log
     checkpoint: LogCheckpoint | None
 
     @property
     def size(self) -> int:
-        """How many entries are signed."""
+        """Return the number of signed entries."""
         return self.checkpoint.size if self.checkpoint else 0
 
 
 def signed(code: str) -> Signed:
-    """A log with its newest signed head; refused (404) when there is no such log."""
+    """Return the log `code` with its newest checkpoint. Raises `Refused` (404) if there is no such log."""
     row = require_found(db.session.execute(_newest().where(Log.code == code)).first(), NO_LOG)
     return Signed(row[0], row[1])
 
 
 def all_signed() -> Sequence[Signed]:
-    """Every log with its newest signed head, oldest first."""
+    """Return every log with its newest checkpoint, oldest first."""
     return [Signed(row[0], row[1]) for row in db.session.execute(_newest().order_by(Log.id))]
 
 
@@ -109,7 +109,7 @@ def _newest() -> Select[Log, LogCheckpoint]:
 
 
 def waiting(row: Signed) -> Sequence[LogEntry]:
-    """The newest entries that are not signed yet, newest first; at most `MOST_SHOWN`."""
+    """Return up to `MOST_SHOWN` of a log's unsigned entries, newest first."""
     if row.log.size == row.size:
         return []
     query = select(LogEntry).where(LogEntry.log_id == row.log.id, LogEntry.index >= row.size)
@@ -117,29 +117,29 @@ def waiting(row: Signed) -> Sequence[LogEntry]:
 
 
 def signed_size(log_id: int) -> int:
-    """How many of a log's entries are signed."""
+    """Return how many of a log's entries are signed."""
     query = select(func.max(LogCheckpoint.size)).where(LogCheckpoint.log_id == log_id)
     return db.session.scalar(query) or 0
 
 
 def cosigned_size(log_id: int) -> int:
-    """The largest signed head that some witness cosigned."""
+    """Return the size of the largest checkpoint cosigned by any witness, or 0."""
     query = select(func.max(LogCosignature.size)).where(LogCosignature.log_id == log_id)
     return db.session.scalar(query) or 0
 
 
 def by_id(log_id: int) -> Log:
-    """The log of that key."""
+    """Return the log with this id."""
     return db.session.get_one(Log, log_id)
 
 
 def has_ended(log_id: int) -> bool:
-    """Whether another log goes on from one: it is never signed again."""
+    """Return whether a log has a successor, and so will never be signed again."""
     return db.session.scalar(select(Log.id).where(Log.id > log_id).limit(1)) is not None
 
 
 def last_signed(head: Head) -> Checkpoint | None:
-    """The newest signed head of a log, as the database has it."""
+    """Return the log's newest checkpoint in the database, or None if it was never signed."""
     if not head.signed:
         return None
     row = db.session.get_one(LogCheckpoint, (head.id, head.signed))
@@ -147,12 +147,12 @@ def last_signed(head: Head) -> Checkpoint | None:
 
 
 def checkpoint(log_id: int, size: int) -> LogCheckpoint:
-    """The head signed at exactly that size; refused (404) when none was."""
+    """Return a log's checkpoint at exactly `size`. Raises `Refused` (404) if there is none."""
     return require_found(db.session.get(LogCheckpoint, (log_id, size)), NO_CHECKPOINT)
 
 
 def covering(log_id: int, index: int) -> LogCheckpoint | None:
-    """The first signed head that an entry is in."""
+    """Return the first checkpoint that covers the entry at `index`, or None."""
     return db.session.scalar(*_select_covering(log_id, index))
 
 
@@ -163,36 +163,36 @@ def _select_covering(log_id: int, index: int) -> Select[LogCheckpoint]:
 
 
 def checkpoints(log_id: int) -> Sequence[LogCheckpoint]:
-    """Every signed head, smallest first."""
+    """Return all of a log's checkpoints, smallest first."""
     query = select(LogCheckpoint).where(LogCheckpoint.log_id == log_id)
     return db.session.scalars(query.order_by(LogCheckpoint.size)).all()
 
 
 def keys(log_id: int) -> Sequence[LogKey]:
-    """All keys a log ever had, in order."""
+    """Return all of a log's keys, including retired ones, oldest first."""
     query = select(LogKey).where(LogKey.log_id == log_id)
     return db.session.scalars(query.order_by(LogKey.number)).all()
 
 
 def signing(every: Sequence[LogKey], size: int) -> list[LogKey]:
-    """Which of a log's keys sign a head of that size."""
+    """Return those of a log's keys that sign a checkpoint of this size."""
     return [k for k in every if k.from_size < size and (k.until_size is None or size <= k.until_size)]
 
 
 def verifiers(origin: str, every: Sequence[LogKey]) -> list[note.Verifier]:
-    """Keys as what checks a note of theirs."""
+    """Return a signed-note verifier for each of the keys."""
     return [note.Verifier(origin, key.public) for key in every]
 
 
 class Seen(NamedTuple):
-    """A named witness, and the largest head it cosigned; None before it did."""
+    """A registered witness and its latest cosignature, if any."""
 
     witness: LogWitness
     cosignature: LogCosignature | None
 
 
 def witnesses(log_id: int) -> Sequence[Seen]:
-    """Every named witness with the newest cosignature it left on a log, in one statement."""
+    """Return every registered witness with its latest cosignature on a log, in one query."""
     return [Seen(row[0], row[1]) for row in db.session.execute(*_witnesses(log_id))]
 
 
@@ -224,37 +224,37 @@ def _witnesses(log_id: int) -> Executable:
 
 
 def named() -> Sequence[LogWitness]:
-    """Every named witness."""
+    """Return all registered witnesses."""
     return db.session.scalars(select(LogWitness).order_by(LogWitness.id)).all()
 
 
 def witness_keys() -> dict[cosignature.Verifier, LogWitness]:
-    """Named witnesses by what checks a line of theirs."""
+    """Return the registered witnesses, keyed by their cosignature verifiers."""
     return {cosignature.Verifier(w.name, w.public): w for w in named()}
 
 
 def cosignatures(log_id: int, size: int) -> Sequence[LogCosignature]:
-    """The newest cosignature of each witness on one signed head."""
+    """Return each witness's latest cosignature on one checkpoint."""
     query = select(LogCosignature).where(LogCosignature.log_id == log_id, LogCosignature.size == size)
     newest = {c.witness_id: c for c in db.session.scalars(query.order_by(LogCosignature.seen_at))}
     return [newest[key] for key in sorted(newest)]
 
 
 def cosigned_at(log_id: int, size: int) -> set[tuple[int, datetime]]:
-    """Every cosignature kept of one signed head, by witness and time."""
+    """Return the (witness id, time) of every stored cosignature on one checkpoint."""
     query = select(LogCosignature.witness_id, LogCosignature.seen_at)
     query = query.where(LogCosignature.log_id == log_id, LogCosignature.size == size)
     return {(row[0], row[1]) for row in db.session.execute(query)}
 
 
 def alarm(log_id: int) -> LogAlarm | None:
-    """Why the signer refuses a log now."""
+    """Return a log's open signing alarm, or None."""
     query = select(LogAlarm).where(LogAlarm.log_id == log_id, LogAlarm.over_at.is_(None))
     return db.session.scalar(query.order_by(LogAlarm.id.desc()).limit(1))
 
 
 def tile(log_id: int, wanted: tiles.Tile) -> bytes:
-    """A tile's bytes, or a bundle's: one statement. It must lie within the signed size."""
+    """Return the bytes of a hash tile or entry bundle, in one query. It must lie within the signed size."""
     level, nodes = wanted.nodes()
     if wanted.is_bundle:
         return tiles.bundle(db.session.scalars(_entries(log_id, nodes.start, nodes.stop)))
@@ -268,13 +268,13 @@ def tile(log_id: int, wanted: tiles.Tile) -> bytes:
 
 
 def leaves(log_id: int, start: int) -> bytes:
-    """The leaf hashes from `start` on, one after the other."""
+    """Return a log's leaf hashes from index `start` onwards, concatenated."""
     query = select(LogNode.hash).where(LogNode.log_id == log_id, LogNode.level == 0, LogNode.index >= start)
     return b"".join(db.session.scalars(query.order_by(LogNode.index)))
 
 
 def entry_bytes(log_id: int, start: int, end: int) -> Iterator[bytes]:
-    """The exact entries from `start` up to `end`, streamed."""
+    """Yield the canonical bytes of a log's entries from `start` up to but excluding `end`."""
     query = _entries(log_id, start, end).execution_options(yield_per=2000)
     yield from db.session.scalars(query)
 

@@ -1,4 +1,4 @@
-"""Why something with the log's keys, witnesses or succession is not done, and what to do instead."""
+"""Errors for key rotation, witnesses and log succession."""
 
 from micro_projects.kernel.refusal import N_, Refusal
 

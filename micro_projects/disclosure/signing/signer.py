@@ -1,8 +1,8 @@
-"""The signer: the one process that signs heads of the log, and never one that does not extend its last.
+"""The signer, which signs a checkpoint only if it extends the last one it signed.
 
-In this order: the tree is checked against the signer's own memory, then the new head is signed and remembered on
-disk for good, and only then stored where everybody reads it. A crash in between is mended by the next pass, which
-stores what is remembered. Whatever does not fit is refused, and an alarm says so until it does.
+Each pass checks the tree against the signer's saved checkpoint, signs the new one, saves it to disk and only then
+stores it in the database. After a crash in between, the next pass stores the saved one. Any mismatch stops signing
+and raises an alarm until it is resolved.
 """
 
 from __future__ import annotations
@@ -32,11 +32,11 @@ from micro_projects.web.transactions import begin_write
 log = logging.getLogger(__name__)
 POLL_SECONDS = 0.25
 _AT_REST = "signer_at_rest"
-"""In the app's extensions: the head after which nothing was left to do, so that a pass is one statement."""
+"""The `app.extensions` key for the last status that needed no work, so that an idle pass is one query."""
 
 
 class NotSigned(Exception):  # noqa: N818 - an answer, not an error
-    """Why the signer refuses: `what` is one of `models.ALARMS`, `why` one line for whoever operates it."""
+    """The signer refuses to sign. `what` is one of `models.ALARMS` and `why` explains it to the operator."""
 
     def __init__(self, what: str, why: str) -> None:
         super().__init__(f"{what}: {why}")
@@ -44,21 +44,21 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
 
 
 class Kept(NamedTuple):
-    """What the signer remembers."""
+    """The signer's saved checkpoint, as a signed note and in parsed form."""
 
     signed: str
     checkpoint: Checkpoint
 
 
 class Keyring(NamedTuple):
-    """A log's keys as the database has them; `first` is the key made just now, not stored yet."""
+    """A log's keys from the database, or in `first` a newly generated key that is not stored yet."""
 
     stored: list[LogKey]
     first: note.Signer | None
 
 
 def sign_due(app: Flask) -> int:
-    """One pass: sign the log's head when it has grown. How many heads were signed or stored: 0 or 1."""
+    """Sign a checkpoint if the log has grown; return how many were stored, 0 or 1. A refusal records an alarm."""
     folder: Path = app.extensions["settings"].keys
     with app.app_context():
         db.session.rollback()
@@ -69,7 +69,8 @@ def sign_due(app: Flask) -> int:
         try:
             with log_keys.alone(folder), turn(db.engine, SIGNER):
                 db.session.rollback()
-                head = log_queries.head() or head  # another process may have signed while this one waited
+                # another process may have signed while we waited for the lock
+                head = log_queries.head() or head
                 done = _pass(head, folder)
         except (NotSigned, log_keys.Exposed) as refusal:
             _raise_alarm(head, refusal)
@@ -82,9 +83,9 @@ def sign_due(app: Flask) -> int:
 
 
 def sign_after(app: Flask) -> None:
-    """What a command disclosed is signed at once, so that nothing waits while `serve` is not running.
+    """Sign new entries after a CLI command, so that they do not wait for the server to run.
 
-    Only where this account holds the keys: a signer of its own (SIGNER=0) does it by itself.
+    Does nothing unless this account holds the keys; with SIGNER=0 the separate signer does it.
     """
     settings = app.extensions["settings"]
     if not settings.signer:
@@ -98,12 +99,12 @@ def sign_after(app: Flask) -> None:
 
 
 def run_signer(app: Flask, stop: threading.Event) -> None:
-    """Sign whatever grows until `stop` is set. A failure does not end it, and its machine with it."""
+    """Sign new log entries in a loop until `stop` is set. Errors are logged and retried rather than raised."""
     while not stop.is_set():
         try:
             sign_due(app)
         except Refused:
-            stop.wait(2)  # the machine's clock has leapt: what is remembered is stored once it is believed
+            stop.wait(2)  # clock jump: the saved checkpoint is stored once the clock is trusted again
         except Exception:
             log.exception("the signer could not look; it tries again")
             stop.wait(2)
@@ -111,7 +112,11 @@ def run_signer(app: Flask, stop: threading.Event) -> None:
 
 
 def _pass(head: Head, folder: Path) -> int:
-    """Check, sign, remember, store. Holds the folder's lock; reads outside any write transaction."""
+    """Verify the tree, then sign, save and store a checkpoint; return how many were stored.
+
+    The caller holds the key directory's lock. Reads happen outside a write transaction. Raises `NotSigned` on a
+    mismatch.
+    """
     log_keys.check(folder)
     ring = _keyring(head, folder)
     kept = _memory(head, folder, ring)
@@ -122,7 +127,7 @@ def _pass(head: Head, folder: Path) -> int:
     root = extended(head, kept.checkpoint if kept else None)
     db.session.rollback()
     if kept is not None and head.signed < kept.checkpoint.size:
-        return _store(head, kept, ring)  # a crash came between remembering and storing
+        return _store(head, kept, ring)  # a crash occurred between saving and storing
     if head.size == head.signed:
         return 0
     checkpoint = Checkpoint(head.origin, head.size, root)
@@ -132,7 +137,7 @@ def _pass(head: Head, folder: Path) -> int:
 
 
 def _keyring(head: Head, folder: Path) -> Keyring:
-    """The log's keys; the first one is made when there is none and nothing was ever signed."""
+    """Return the log's keys, generating the first if it was never signed. Raises `NotSigned` if that is unsafe."""
     stored = list(log_queries.keys(head.id))
     if stored:
         return Keyring(stored, None)
@@ -144,7 +149,7 @@ def _keyring(head: Head, folder: Path) -> Keyring:
 
 
 def _memory(head: Head, folder: Path, ring: Keyring) -> Kept | None:
-    """What was signed last, by this folder's own account; NotSigned when that cannot be read."""
+    """Return the signer's saved checkpoint, or None if there is none. Raises `NotSigned` if it is invalid."""
     text = log_keys.kept(folder, head.code)
     if text is None:
         return None
@@ -158,7 +163,7 @@ def _memory(head: Head, folder: Path, ring: Keyring) -> Kept | None:
 
 
 def memory(head: Head, folder: Path) -> Checkpoint | None:
-    """The last head signed from this folder; None when there is no memory of it that can be read."""
+    """Return the last checkpoint saved in the signer's directory, or None if it is missing or invalid."""
     try:
         kept = _memory(head, folder, Keyring(list(log_queries.keys(head.id)), None))
     except NotSigned:
@@ -167,7 +172,7 @@ def memory(head: Head, folder: Path) -> Checkpoint | None:
 
 
 def lost(head: Head, last: Checkpoint) -> str | None:
-    """Why the database does not extend what was signed (a key of `actions.BEGUN`); None when it does."""
+    """Return why the database does not extend checkpoint `last` (`restored` or `differs`), or None if it does."""
     if head.size < last.size:
         return "restored"
     try:
@@ -179,7 +184,7 @@ def lost(head: Head, last: Checkpoint) -> str | None:
 
 
 def has_old_copy(head: Head, folder: Path) -> bool:
-    """Whether a key of the log signed more than this folder remembers, in a tree that extends both heads."""
+    """Return whether the key directory is a stale copy: the database has a valid, consistent, newer checkpoint."""
     last = memory(head, folder)
     if last is None or last.origin != head.origin or last.size >= head.signed:
         return False
@@ -194,7 +199,7 @@ def has_old_copy(head: Head, folder: Path) -> bool:
 
 
 def can_sign(head: Head, folder: Path) -> bool:
-    """Whether every key that signs now is here, with the memory of what was signed."""
+    """Return whether the directory has all active private keys and, if the log is signed, a saved checkpoint."""
     ring = Keyring(list(log_queries.keys(head.id)), None)
     try:
         _signers(head, ring, head.size + 1, folder)
@@ -204,7 +209,7 @@ def can_sign(head: Head, folder: Path) -> bool:
 
 
 def _compare(head: Head, kept: Kept) -> None:
-    """The database against the memory: neither another log, nor less than was signed, nor more than we signed."""
+    """Raise `NotSigned` if the log's origin, size or signed size contradicts the signer's saved checkpoint."""
     remembered = kept.checkpoint
     if remembered.origin != head.origin:
         raise NotSigned("fork", f"{head.code} is now {head.origin}, signed was {remembered.origin}")
@@ -217,7 +222,10 @@ def _compare(head: Head, kept: Kept) -> None:
 
 
 def extended(head: Head, kept: Checkpoint | None) -> bytes:
-    """The root at `head.size`, once it is shown to extend what was signed and to be over the entries themselves."""
+    """Return the log's current root after verifying that it extends `kept` and matches the new entries.
+
+    Raises `NotSigned` otherwise.
+    """
     old, was = (kept.size, kept.root) if kept else (0, merkle.EMPTY_ROOT)
     try:
         now, peaks, proof = page_queries.with_nodes(
@@ -239,7 +247,7 @@ def extended(head: Head, kept: Checkpoint | None) -> bytes:
 
 
 def _signers(head: Head, ring: Keyring, size: int, folder: Path) -> list[note.Signer]:
-    """Every key that signs at `size`; NotSigned when one is not here."""
+    """Return the private keys that must sign a checkpoint of `size`. Raises `NotSigned` if one is missing."""
     signers = [ring.first] if ring.first else []
     for key in log_queries.signing(ring.stored, size):
         signer = log_keys.read(folder, head.code, key.number)
@@ -252,7 +260,7 @@ def _signers(head: Head, ring: Keyring, size: int, folder: Path) -> list[note.Si
 
 
 def _store(head: Head, kept: Kept, ring: Keyring) -> int:
-    """Let everybody read it."""
+    """Store a signed checkpoint in the database, making it public, and return 1."""
     first = ring.first.verifier.public if ring.first else None
     with begin_write() as now:
         log_actions.store_head(CLOCK_ACTOR, head.id, kept.checkpoint, kept.signed, first, now)
@@ -260,7 +268,7 @@ def _store(head: Head, kept: Kept, ring: Keyring) -> int:
 
 
 def _raise_alarm(head: Head, refusal: Exception) -> None:
-    """Say it once, where doctor, /readyz and the log's page see it."""
+    """Record and log a signing alarm unless already open. `doctor`, `/readyz` and the log's page report it."""
     db.session.rollback()
     what = refusal.what if isinstance(refusal, NotSigned) else "key"
     standing = log_queries.alarm(head.id)

@@ -1,4 +1,4 @@
-"""A new log after a loss: by the signer's folder, which remembers what was signed when the database does not."""
+"""Start a successor log after a restore or key loss, using the signer's saved checkpoints as the reference."""
 
 from __future__ import annotations
 
@@ -20,9 +20,9 @@ from micro_projects.web.transactions import begin_write
 
 
 def is_own(settings: Settings) -> bool:
-    """Whether the database has a log, and that goes on from what was signed beside these keys.
+    """Return whether the database's log continues what this installation's signer has signed.
 
-    A signer with an account of its own shows it by signing. A log that was signed elsewhere may be a copy on trial.
+    A separate signer shows this by signing without an alarm. A log signed elsewhere may be a trial copy.
     """
     head = log_queries.head()
     if head is None:
@@ -33,15 +33,15 @@ def is_own(settings: Settings) -> bool:
     if head.code not in log_keys.remembered(folder):
         return not head.signed and not beginning.why_not(head, folder)
     last = signing.memory(head, folder)
-    db.session.rollback()  # read after the memory, the log holds all that was signed meanwhile
+    db.session.rollback()  # start a new snapshot, which includes everything signed meanwhile
     return last is not None and signing.lost(log_queries.head() or head, last) is None
 
 
 def after_restore(folder: Path, base_url: str) -> Log | None:
-    """The log that goes on from one whose signed entries are not all here; None when nothing is missing."""
+    """Start and return a successor log if a restore lost or changed signed entries; otherwise return None."""
     begun = None
     while later := _after_one_restore(folder, base_url):
-        begun = later  # the signer may remember this one too, from a restore before
+        begun = later  # the signer may know this log too, from an earlier restore
     return begun
 
 
@@ -56,7 +56,10 @@ def _after_one_restore(folder: Path, base_url: str) -> Log | None:
 
 
 def after_loss(folder: Path, base_url: str) -> Log:
-    """The log that goes on from one that nobody can sign any more; refused while its keys are here, or not made yet."""
+    """Start and return a successor to a log that can no longer be signed.
+
+    Raises `Refused` if its keys are still usable or have not been created yet.
+    """
     with log_keys.alone(folder):
         head = require_found(log_queries.head(), refusals.NO_LOG_YET)
         if signing.has_old_copy(head, folder):
@@ -74,6 +77,6 @@ def _begin(
     db.session.rollback()
     with begin_write() as now:
         begun = actions.succeed(CLOCK_ACTOR, log, why, last, urlsplit(base_url).netloc, now)
-        if old_copy_in:  # before the commit: a new log would not be signed beside it
+        if old_copy_in:  # before the commit: the signer would reject the new log otherwise
             log_keys.forget(old_copy_in, head.code)
         return begun

@@ -1,4 +1,4 @@
-"""The log for programs, in the published formats (docs/log.md): checkpoint, keys, tiles, proofs of what is signed."""
+"""The public log API: checkpoints, keys, tiles and proofs (docs/reference/log-format.md)."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ FOR_EVER = "public, max-age=31536000, immutable"
 FRESH = "public, no-cache"
 PLAIN = "text/plain; charset=utf-8"
 MOST_SENT = 16 * 1024
-"""Bytes of cosignature lines in one request."""
+"""The maximum size in bytes of a cosignature request."""
 
 
 @bp.get("/log/<log>/checkpoint")
 @allow("disclosure.read")
 def checkpoint(log: str) -> Any:
-    """The newest signed note, or (`size`) an earlier one, with the cosignatures that witnesses left on it."""
+    """Serve the newest checkpoint, or the one at `?size=`, with its witness cosignatures."""
     row = log_queries.signed(log)
     head = _asked(row)
     lines = "".join(seen.line for seen in log_queries.cosignatures(head.log_id, head.size))
@@ -45,7 +45,9 @@ def checkpoint(log: str) -> Any:
 @allow("log.cosign")
 @skip_form_parsing
 def cosign(log: str) -> Any:
-    """Where a named witness, or anybody for it, leaves its lines for the newest signed head or that of `size`."""
+    """Accept witness cosignature lines for the newest checkpoint or the one at `?size=`; respond with the new
+    count.
+    """
     sent = request.stream.read(MOST_SENT + 1)
     require(len(sent) <= MOST_SENT, log_refusals.BAD_COSIGNATURE, why="too long")
     lines = sent.decode(errors="replace").removesuffix("\n").split("\n")
@@ -57,14 +59,14 @@ def cosign(log: str) -> Any:
     return Response(f"{new}\n", 201 if new else 200, content_type=PLAIN)
 
 
-# A program's request: it carries its own proof, and no cookie of anybody's.
+# CSRF-exempt: the request is authenticated by its signatures and uses no cookie.
 bp.record_once(lambda setup: setup.app.extensions["csrf"].exempt(f"{__name__}.{cosign.__name__}"))
 
 
 @bp.get("/log/<log>/key")
 @allow("disclosure.read")
 def key(log: str) -> Any:
-    """The key lines of whoever signs now, or (`size`) signed the head of that size."""
+    """Serve the public key lines that signed the newest checkpoint, or the one at `?size=`."""
     row = log_queries.signed(log)
     every = log_queries.signing(log_queries.keys(row.log.id), _asked(row).size)
     lines = "".join(f"{one.line}\n" for one in log_queries.verifiers(row.log.origin, every))
@@ -74,14 +76,14 @@ def key(log: str) -> Any:
 @bp.get("/log/<log>/handovers")
 @allow("disclosure.read")
 def handovers(log: str) -> Any:
-    """For each key but the first, what shows that the one before handed over to it."""
+    """Serve the proofs of the log's key rotations as JSON."""
     row = log_queries.signed(log)
     told = log_handovers.written(log_handovers.within(row.log, row.size))
     return _readable(told, "application/json", FRESH)
 
 
 def _asked(row: log_queries.Signed) -> LogCheckpoint:
-    """The signed head of the size asked for; the newest when none was. Refused (404) when there is none."""
+    """Return the checkpoint at `?size=`, by default the newest. Raises `Refused` (404) if there is none."""
     size = _number("size", row.size)
     if row.checkpoint is not None and row.checkpoint.size == size:
         return row.checkpoint
@@ -91,7 +93,7 @@ def _asked(row: log_queries.Signed) -> LogCheckpoint:
 @bp.get("/log/<log>/tile/<path:where>")
 @allow("disclosure.read")
 def tile(log: str, where: str) -> Any:
-    """A tile of hashes or a bundle of entries, full or partial; nothing beyond the signed size."""
+    """Serve a full or partial hash tile or entry bundle; 404 beyond the signed size."""
     row = log_queries.signed(log)
     try:
         wanted = tiles.parse_path(f"tile/{where}")
@@ -104,7 +106,7 @@ def tile(log: str, where: str) -> Any:
 @bp.get("/log/<log>/proof/inclusion")
 @allow("disclosure.read")
 def inclusion(log: str) -> Any:
-    """That an entry is in the log: RFC 9162 §2.1.3, hashes as hexadecimal, nearest sibling first."""
+    """Serve an inclusion proof (RFC 9162 §2.1.3) for `?index=`, as hex hashes with the nearest sibling first."""
     row = log_queries.signed(log)
     index, size = _number("index"), _number("size", row.size)
     require(0 <= index < size <= row.size, rules.NO_PROOF)
@@ -120,7 +122,7 @@ def inclusion(log: str) -> Any:
 @bp.get("/log/<log>/proof/consistency")
 @allow("disclosure.read")
 def consistency(log: str) -> Any:
-    """That a later log extends an earlier one: RFC 9162 §2.1.4."""
+    """Serve a consistency proof (RFC 9162 §2.1.4) between the log sizes `?from=` and `?to=`."""
     row = log_queries.signed(log)
     old, new = _number("from"), _number("to", row.size)
     require(0 <= old <= new <= row.size, rules.NO_PROOF)
@@ -153,7 +155,7 @@ def _number(name: str, default: int = -1) -> int:
 
 
 def _readable(data: bytes, media: str, caching: str) -> Response:
-    """Readable from any page; asked for again only when it changed."""
+    """Return a response with CORS headers, the given Cache-Control and an ETag, or 304."""
     answer = Response(data, content_type=media)
     answer.headers["Access-Control-Allow-Origin"] = "*"
     answer.headers["Cache-Control"] = caching

@@ -1,4 +1,4 @@
-"""The public log's pages: which logs there are, how far each is signed and by whom, its entries."""
+"""Pages for the public logs: the list of logs, each log's signing status and its entries."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ WHY_NOT = {
     "memory": N_("签名程序找不到上次签名的记录，无法确认日志只增不改。"),
     "entries": N_("签名程序发现，日志里有的内容和它的校验值对不上。"),
 }
-"""What the signer refused (`models.ALARMS`), for people."""
+"""Explanations of the signing alarms (`models.ALARMS`)."""
 
 
 @bp.get("/log")
 @allow("disclosure.read")
 def logs() -> Any:
-    """Every log: a page for a browser, JSON for a program."""
+    """List all logs, as HTML or JSON according to the Accept header."""
     found = log_queries.all_signed()
     if "text/html" in request.headers.get("Accept", ""):
         answer = Response(render_template("disclosure/logs.html", logs=found))
@@ -60,7 +60,7 @@ def _told(each: Signed, every: Sequence[Signed]) -> dict[str, Any]:
 @bp.get("/log/<log>")
 @allow("disclosure.read")
 def one_log(log: str) -> Any:
-    """How far a log is signed, by which keys, and who outside the operator saw it when."""
+    """Show a log's latest checkpoint, keys, witnesses and unsigned entries."""
     row = log_queries.signed(log)
     every = log_queries.all_signed()
     alarm = log_queries.alarm(row.log.id)
@@ -82,13 +82,13 @@ def one_log(log: str) -> Any:
 @bp.get("/log/<log>/entries")
 @allow("disclosure.read")
 def log_entries(log: str) -> Any:
-    """A log's entries, newest first; of one kind, of one community."""
+    """Show a log's entries, newest first, optionally filtered by kind and community."""
     row, communities = page_queries.log(log), places.communities()
     kind = paging.after("kind") if paging.after("kind") in disclosure_kinds else ""
     place = next((one for one in communities if one.code == paging.after("place")), None)
     before = paging.after_id() if paging.after() else None
     rows = page_queries.entries(row.id, before, paging.SIZE + 1, kind, place.path if place else "")
-    gettext = catalogue().gettext  # found once, for more than a hundred kinds
+    gettext = catalogue().gettext  # looked up once for over a hundred kinds
     return render_template(
         "disclosure/entries.html",
         log=row,

@@ -1,4 +1,4 @@
-"""A bundle holds what is public anyway: it is for everybody."""
+"""Permissions for evidence bundles. They contain only public data, so anyone may download one."""
 
 from micro_projects.web.access import ANYONE
 

@@ -1,4 +1,4 @@
-"""The package's blueprint; its pages are in every ``*views.py`` below this folder."""
+"""The `evidence` blueprint. Its routes are in `views.py`."""
 
 from flask import Blueprint
 

@@ -1,7 +1,6 @@
-"""The evidence bundle (docs/evidence.md): every file in the order of its path, made one at a time.
+"""Stream an evidence bundle, one file at a time in path order (docs/reference/evidence-bundle.md).
 
-The same bytes for the same scope, signed head and redactions: nothing in it depends on the day, the process or
-the reader.
+The same scope, checkpoint and redactions give the same bytes, regardless of date, process or user.
 """
 
 from __future__ import annotations
@@ -29,22 +28,22 @@ Files = Iterator[tuple[str, bytes]]
 
 
 def make(code: str, size: int | None = None) -> Iterator[bytes]:
-    """The bundle of a project's or proposal's code, or of ``PLACE/YEAR``, at the newest signed head or that of `size`.
+    """Return an iterator over the ZIP bundle for a project or proposal code, or for `PLACE/YEAR`.
 
-    Refusals come before the first byte.
+    It uses the newest checkpoint or the one at `size`. An invalid request raises `Refused` before streaming starts.
     """
     about = queries.scope(code)
     return stream(about, queries.heads(about, size))
 
 
 def stream(about: Scope, heads: list[Head]) -> Iterator[bytes]:
-    """The archive, in pieces."""
+    """Yield the evidence bundle's ZIP archive in chunks."""
     with force_chinese():
         yield from zipped(_listed(about, heads))
 
 
 def tag(about: Scope, heads: list[Head]) -> str:
-    """The ETag, without making it: scope, heads, the last redaction, and the program that makes it."""
+    """Return a bundle's ETag from its scope, checkpoints, last redaction and verifier source, without building it."""
     said = [about.of, str(queries.last_redaction()), _program()]
     said += [f"{head.log.code} {head.checkpoint.size} {head.checkpoint.root.hex()}" for head in heads]
     return hashlib.sha256("\n".join(said).encode()).hexdigest()[:32]
@@ -52,7 +51,7 @@ def tag(about: Scope, heads: list[Head]) -> str:
 
 @cache
 def _program() -> str:
-    """A hash over what of the program is in a bundle."""
+    """Return a hash of the code shipped in bundles: `check.html` and the verifier."""
     shipped = hashlib.sha256(checking.page_bytes())
     for path, body in shipping.source_files().items():
         shipped.update(path.encode() + body)
@@ -60,7 +59,10 @@ def _program() -> str:
 
 
 def _listed(about: Scope, heads: list[Head]) -> Files:
-    """Every file; the manifest stands after all it names but the verifier, which is read beforehand."""
+    """Yield (path, content) for every file in the bundle.
+
+    The manifest follows the files it lists, except for the verifier's, which are hashed in advance.
+    """
     hashes: dict[str, str] = {}
     verifier = {f"verifier/{path}": body for path, body in sorted(shipping.source_files().items())}
     for path, body in _files(about, heads):
@@ -85,7 +87,7 @@ def _manifest(about: Scope, heads: list[Head], hashes: dict[str, str]) -> canoni
 
 
 def _files(about: Scope, heads: list[Head]) -> Files:
-    """All that is hashed as it goes by, paths sorted."""
+    """Yield (path, content) for the bundle's files other than the manifest and verifier, in path order."""
     yield "check.html", checking.page_bytes()
     for name, body in sorted(_data(about, heads).items()):
         yield f"data/{name}", body
@@ -96,7 +98,7 @@ def _files(about: Scope, heads: list[Head]) -> Files:
 
 
 def _data(about: Scope, heads: list[Head]) -> dict[str, bytes]:
-    """Of all entries in the bundle, as the verifier makes it again."""
+    """Return the open data files for the bundle's entries by name, exactly as the verifier regenerates them."""
     sizes, guests = queries.sizes(heads), [queries.guests(about, head) for head in heads]
     if about.project is None:
         return producing.files(about.place.code, about.year, sizes, guests)
@@ -104,7 +106,7 @@ def _data(about: Scope, heads: list[Head]) -> dict[str, bytes]:
 
 
 def _log(about: Scope, head: Head) -> Files:
-    """One log's files: head, entries, keys, parts, proofs, tiles."""
+    """Yield (path, content) for one log's checkpoint, entries, keys, parts, proofs and tiles."""
     code, inside = head.log.code, queries.upto(about, head)
     if head.checkpoint.size:
         yield "checkpoint", head.checkpoint.note.encode()
@@ -122,13 +124,13 @@ def _log(about: Scope, head: Head) -> Files:
     tree = Tree(queries.leaves(head))
     root = tree.root.hex()
     for index in queries.indices(about, head):
-        if index < tree.size:  # the others are named by the next log
+        if index < tree.size:  # unsigned entries are listed by the successor log instead
             yield f"proofs/{index}.json", _proof(code, index, tree, root)
     yield from tree.tiles()
 
 
 def _proof(code: str, index: int, tree: Tree, root: str) -> bytes:
-    """As ``/log/<log>/proof/inclusion`` gives it."""
+    """Return an entry's inclusion proof as JSON, in the format of `/log/<log>/proof/inclusion`."""
     told = {
         "index": index,
         "leaf": tree.node(0, index).hex(),

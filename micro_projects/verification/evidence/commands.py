@@ -1,4 +1,4 @@
-"""``evidence CODE -o FILE.zip``: the bundle an auditor takes along."""
+"""The `evidence` command, which writes an evidence bundle to a file."""
 
 from __future__ import annotations
 
@@ -21,9 +21,10 @@ from micro_projects.verification.evidence import bundle, queries
 )
 @click.option("--size", type=click.IntRange(min=1), help="At the head signed at this size; else the newest.")
 def evidence(code: str, output: Path, size: int | None) -> None:
-    """Write the evidence bundle of CODE (a project's or proposal's code, or PLACE/YEAR) to FILE.zip.
+    """Write an evidence bundle to a ZIP file.
 
-    Witnesses' cosignatures go beside it, into FILE.zip.cosignatures.
+    CODE is a project or proposal code, or PLACE/YEAR. Witness cosignatures are written next to it, in
+    FILE.zip.cosignatures.
     """
     about = queries.scope(code)
     heads = queries.heads(about, size)
@@ -35,7 +36,7 @@ def evidence(code: str, output: Path, size: int | None) -> None:
     newest = heads[-1]
     lines = [c.line for c in log_queries.cosignatures(newest.log.id, newest.checkpoint.size)]
     beside = output.with_name(f"{output.name}.cosignatures")
-    beside.unlink(missing_ok=True)  # those of another head would be wrong on this one
+    beside.unlink(missing_ok=True)  # cosignatures of another checkpoint would not match
     if lines:
         beside.write_text("".join(lines), "utf-8")
     click.echo(f"{output}: {output.stat().st_size:,} bytes, {newest.log.code} {newest.checkpoint.size}")

@@ -1,4 +1,4 @@
-"""What a bundle is about, and what of the log belongs in it: a fixed number of statements."""
+"""Select the scope, checkpoints and entries of an evidence bundle, with a fixed number of queries."""
 
 from __future__ import annotations
 
@@ -30,29 +30,29 @@ from micro_projects.verification.evidence.refusals import (
 from micro_projects.web.converters import as_typed, within_reach
 
 ALWAYS = ("calendar.%", "log.%", "uptime.%")
-"""Kinds that belong to no subject and that checks rest on."""
+"""LIKE patterns for the entry kinds without a subject that verification depends on."""
 SHARED = tuple(f"{kind}%" for kind in producing.SHARED)
-"""Kinds that checks of one project need of all others of its cycle."""
+"""LIKE patterns for the kinds of entry about other projects that verifying one project needs."""
 OF_SESSION = ("session.%", "motion.%", "lot.%", "redaction%")
-"""Kinds that tell of a session, and rest on no notice of its own cycle."""
+"""LIKE patterns for the kinds that describe a council session without depending on its cycle's notices."""
 
 
 class Scope(NamedTuple):
-    """What a bundle is about."""
+    """The project, proposal or cycle that a bundle covers."""
 
     of: str
-    """As the manifest says it: ``FT-LH-2026-003`` or ``FT-LH/2026``."""
+    """The scope as written in the manifest: `FT-LH-2026-003` or `FT-LH/2026`."""
     place: Place
     year: int
     cycle_id: int
     project: str | None
-    """The code of the one project or proposal; None: the whole cycle."""
+    """The project or proposal code, or None for an entire cycle."""
     born: bool
     """Whether the proposal became a project."""
 
 
 def scope(code: str) -> Scope:
-    """What a code names: a project's or proposal's own, or ``PLACE/YEAR``; refused (404) when nothing."""
+    """Resolve a project or proposal code, or `PLACE/YEAR`, to a bundle scope. Raises `Refused` (404) if unknown."""
     query = (
         select(SubjectRow.kind, Place, Cycle.year, Cycle.id)
         .join(Place, Place.id == SubjectRow.place_id)
@@ -73,21 +73,21 @@ def scope(code: str) -> Scope:
 
 
 class Head(NamedTuple):
-    """A log as the bundle holds it: up to one signed head."""
+    """A log as included in a bundle, up to one checkpoint."""
 
     log: Log
     checkpoint: LogCheckpoint
     keys: Sequence[bytes]
-    """Of whoever signed it."""
+    """The public keys that signed the checkpoint."""
 
     @property
     def size(self) -> int:
-        """How many of the log's entries can be proven."""
+        """Return how many of the log's entries can be proven."""
         return self.checkpoint.size
 
 
 class _Named(Head):
-    """A log whose entries beyond its last signed head are named by the next one."""
+    """A log whose unsigned entries can be proven because its successor lists their leaves."""
 
     @property
     def size(self) -> int:
@@ -95,10 +95,10 @@ class _Named(Head):
 
 
 def heads(about: Scope, size: int | None = None) -> list[Head]:
-    """Every log with something about the scope in it, each at its newest signed head (the newest log: at `size`).
+    """Return each log with entries in the scope at its newest checkpoint; `size` picks the last log's checkpoint.
 
-    Four statements, two more for a log that ended unsigned; one that never had a head stands at size 0. Refused when
-    nothing is signed, or nothing of the cycle, when no head of `size` was, or when a redaction came after it.
+    Takes four queries, plus two for a log that ended unsigned; a never-signed log has size 0. Raises `Refused` if
+    nothing of the cycle is signed, there is no checkpoint at `size`, or a redaction came after it.
     """
     every = get_alias(LogCheckpoint, "every")
     newest = select(func.max(every.size)).where(every.log_id == Log.id).scalar_subquery()
@@ -111,7 +111,7 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
     )
     rows = [(row[0], _or_empty(row[0], row[1])) for row in db.session.execute(query)]
     while rows and not rows[-1][1].size:
-        rows.pop()  # nothing signed names their entries yet
+        rows.pop()  # nothing signed vouches for their entries yet
     require(rows, NOT_SIGNED)
     if size is not None:
         log = rows[-1][0]
@@ -135,7 +135,7 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
 
 
 def _begun(about: Scope, head: LogCheckpoint) -> bool:
-    """Whether anything of the cycle was disclosed up to a head."""
+    """Return whether the cycle has any log entry at or before this checkpoint."""
     its = and_(SubjectRow.kind == LogEntry.subject_kind, SubjectRow.id == LogEntry.subject_id)
     query = select(LogEntry.index).join(SubjectRow, its)
     before = or_(
@@ -149,7 +149,7 @@ def _or_empty(log: Log, signed: LogCheckpoint | None) -> LogCheckpoint:
 
 
 def _is_named(head: Head, later: Log) -> bool:
-    """Whether `later` begins by naming the entries that a log never signed."""
+    """Return whether `later` directly succeeds the log and opens by listing its unsigned leaves."""
     if head.log.size == head.size:
         return False
     following = db.session.scalar(select(func.min(Log.id)).where(Log.id > head.log.id))
@@ -162,12 +162,14 @@ def _signs(key: LogKey, head: LogCheckpoint) -> bool:
 
 
 def last_redaction() -> int:
-    """Where in its log the last redaction stands; -1 when there is none."""
+    """Return the log index of the latest redaction or redaction appeal decision, or -1 if there is none."""
     return _last_redaction()[1]
 
 
 def still_covered(newest: Head) -> None:
-    """Refused when a redaction came after `newest`: what was read since may lack a part, and nothing says why."""
+    """Raise `Refused` if a redaction followed `newest`, since the bundle could then lack a part without
+    explanation.
+    """
     require(_last_redaction() < (newest.log.id, newest.checkpoint.size), WITHHELD_MEANWHILE)
 
 
@@ -175,14 +177,14 @@ def _last_redaction() -> tuple[int, int]:
     query = select(LogEntry.log_id, LogEntry.index).where(
         LogEntry.kind.in_(("redaction", "redaction.appeal_decided"))
     )
-    # of the few that there are; sorted by the database, the whole log might be read from its end
+    # There are few such entries; sorting in SQL might scan the entire log backwards.
     return max(((row[0], row[1]) for row in db.session.execute(query)), default=(0, -1))
 
 
 def within(about: Scope) -> ColumnElement[bool]:
-    """Which entries belong: the subject's, and what its checks rest on.
+    """Return the SQL condition for the log entries in a bundle's scope and those its checks depend on.
 
-    Of a project's bundle that is the cycle's own entries and every movement of the cycle's money: the ledger is one.
+    A project's bundle includes the cycle's own entries and all its money entries, because the ledger is shared.
     """
     of_cycle = select(SubjectRow.id).where(SubjectRow.cycle_id == about.cycle_id)
     subjects: ColumnElement[bool] = LogEntry.subject_id.in_(of_cycle)
@@ -200,14 +202,15 @@ def within(about: Scope) -> ColumnElement[bool]:
 
 
 def upto(about: Scope, head: Head) -> ColumnElement[bool]:
-    """The same and the cycle's `guests`, as far as they can be proven."""
+    """Return the SQL condition for a bundle's entries in one log: `within` or `guests`, up to the provable size."""
     return and_(or_(within(about), guests(about, head)), LogEntry.index < head.size)
 
 
 def guests(about: Scope, head: Head) -> ColumnElement[bool]:
-    """The entries of every session that had a matter of the cycle before it, whichever cycle the session is of.
+    """Return the SQL condition for the entries of any cycle's sessions that had an item of this cycle on the
+    agenda.
 
-    From its minutes on: until then its agenda may grow, and what belongs under a head must not change.
+    Only sessions with minutes count: until then the agenda can grow, and a checkpoint's bundle must not change.
     """
     matter, minutes = get_alias(SubjectRow, "matter"), get_alias(LogEntry, "minutes")
     sessions = select(AgendaItem.session_id).join(matter, matter.id == AgendaItem.subject_id)
@@ -226,7 +229,7 @@ def guests(about: Scope, head: Head) -> ColumnElement[bool]:
 
 
 def leaves(head: Head) -> Iterator[bytes]:
-    """Every leaf hash of a log up to its head, in order."""
+    """Yield a log's leaf hashes up to its checkpoint, in order."""
     query = select(LogNode.hash).where(
         LogNode.log_id == head.log.id, LogNode.level == 0, LogNode.index < head.checkpoint.size
     )
@@ -234,13 +237,13 @@ def leaves(head: Head) -> Iterator[bytes]:
 
 
 def indices(about: Scope, head: Head) -> list[int]:
-    """The entries of a log that are in the bundle, as paths are sorted."""
+    """Return the indexes of a log's entries in the bundle, sorted as file names."""
     query = select(LogEntry.index).where(LogEntry.log_id == head.log.id, upto(about, head))
     return list(db.session.scalars(query.order_by(cast(LogEntry.index, String))))
 
 
 def files(about: Scope, head: Head, texts: Sequence[str]) -> Iterator[ContentPart]:
-    """Parts that are not text, as paths are sorted; what is withheld is not there."""
+    """Yield the bundle's unredacted parts whose media type is not in `texts`, in path order."""
     of_entry = and_(LogEntry.log_id == ContentPart.log_id, LogEntry.index == ContentPart.index)
     query = (
         select(ContentPart)
@@ -253,5 +256,5 @@ def files(about: Scope, head: Head, texts: Sequence[str]) -> Iterator[ContentPar
 
 
 def sizes(every: Sequence[Head]) -> Mapping[str, int]:
-    """How long each log is in the bundle, by code."""
+    """Return each log's provable size, by log code."""
     return {head.log.code: head.size for head in every}

@@ -30,7 +30,10 @@ def page(about: Scope, heads: list[Head]) -> bytes:
 
 
 def _list_signing_keys(head: Head) -> list[bytes]:
-    """Only keys that signed the checkpoint count: anybody can add another to the bundle's key file."""
+    """Return the public keys that signed the checkpoint.
+
+    Others are ignored: anyone can add to a bundle's key file.
+    """
     if not head.checkpoint.size:
         return []
     keys = [note.Verifier(head.log.origin, public) for public in head.keys]

@@ -1,4 +1,4 @@
-"""Why there is no bundle."""
+"""Errors for evidence bundle requests."""
 
 from __future__ import annotations
 

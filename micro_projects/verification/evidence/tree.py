@@ -1,4 +1,4 @@
-"""A log's whole tree in memory, 64 bytes a leaf, from one reading of its leaves: tiles, proofs and the root. Pure."""
+"""A pure in-memory Merkle tree, at 64 bytes per leaf, that provides tiles, proofs and the root."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from micro_projects.kernel.tlog import merkle, tiles
 
 
 class Tree:
-    """The complete nodes of every level, side by side."""
+    """A Merkle tree that stores each level's complete nodes in one byte array."""
 
     def __init__(self, leaves: Iterable[bytes]) -> None:
         self._levels = [bytearray()]
@@ -29,21 +29,21 @@ class Tree:
         return made
 
     def node(self, level: int, index: int) -> bytes:
-        """The hash of a complete node."""
+        """Return the hash of the complete node at this level and index."""
         start = index * merkle.HASH_BYTES
         return bytes(self._levels[level][start : start + merkle.HASH_BYTES])
 
     @property
     def root(self) -> bytes:
-        """The root over all leaves."""
+        """Return the Merkle root of all leaves."""
         return merkle.root(self.size, self.node)
 
     def proof(self, index: int) -> list[bytes]:
-        """That a leaf is under the root, nearest sibling first."""
+        """Return the inclusion proof for the leaf at `index`, nearest sibling first."""
         return merkle.inclusion_proof(index, self.size, self.node)
 
     def tiles(self) -> Iterator[tuple[str, bytes]]:
-        """Every hash tile with its path, paths sorted."""
+        """Yield (path, content) for every hash tile, in path order."""
         for tile in sorted(tiles.all_tiles(self.size), key=lambda tile: tile.path):
             level, nodes = tile.nodes()
             ends = (nodes.start * merkle.HASH_BYTES, nodes.stop * merkle.HASH_BYTES)

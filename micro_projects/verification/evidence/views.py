@@ -1,4 +1,4 @@
-"""The button: a bundle, sent as it is made."""
+"""Download routes that stream evidence bundles."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ from micro_projects.web.downloads import save_as
 @bp.get("/evidence/<code>.zip")
 @allow("evidence.read")
 def of_project(code: str) -> Any:
-    """All that proves one project, or one proposal."""
+    """Stream the evidence bundle of a project or proposal."""
     return _sent(code, code)
 
 
 @bp.get("/evidence/<place>/<int:year>.zip")
 @allow("evidence.read")
 def of_cycle(place: str, year: int) -> Any:
-    """All that proves one year of a community."""
+    """Stream the evidence bundle of a community's cycle."""
     return _sent(f"{place}/{year}", f"{place}-{year}")
 
 
@@ -47,6 +47,6 @@ def _sent(code: str, name: str) -> Response:
 
 
 def _made(app: Flask, about: Scope, heads: list[Head]) -> Generator[bytes, None, None]:
-    """The pieces, made while they are sent, after the request itself is over: nobody's language, nobody's session."""
+    """Yield the bundle's chunks in a new application context, because streaming outlives the request."""
     with app.app_context():
         yield from bundle.stream(about, heads)

@@ -1,5 +1,5 @@
-"""`micro-projects verify`: whether what was disclosed holds, without trusting the server that disclosed it.
+"""The `micro-projects verify` command, which checks published data without trusting the server.
 
-Plain Python without web or database: it runs from an evidence bundle's own `verifier/` folder as well.
-`reading` opens a ZIP, a folder or an address; `checks` holds one module per check; `command` says what was found.
+It needs no web framework or database, so it also runs from a bundle's `verifier/` folder. Start with `command.py`;
+`reading` opens a ZIP, folder or URL, and `checks` has one module per check.
 """

@@ -1,4 +1,4 @@
-"""``python -m micro_projects.verification.verifying FILE.zip``, and what `verifier/` in a bundle runs."""
+"""Entry point for `python -m micro_projects.verification.verifying FILE.zip` and a bundle's `verifier/` folder."""
 
 import sys
 

@@ -1,4 +1,4 @@
-"""The calendars of working days as they were disclosed, and notices' periods counted by them."""
+"""Parse published working-day calendars and recompute notice periods with them."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ _ZONE = re.compile(r"[A-Z][A-Za-z_]{1,20}/[A-Z][A-Za-z_]{1,20}", re.ASCII)
 
 
 class NoZone(LookupError):  # noqa: N818 - reads as what it says
-    """This machine does not know the calendar's time zone."""
+    """The calendar's time zone is unknown on this host."""
 
 
 @dataclass(frozen=True, slots=True)
 class Stated:
-    """A period as a disclosure states it; None where it does not."""
+    """A notice period as stated in a log entry. Values it omits are None."""
 
     posted: datetime
     calendar: str
@@ -42,7 +42,7 @@ class Stated:
 
 
 def calendar_of(facts: dict[str, Any]) -> Calendar:
-    """The calendar of a `calendar.version`'s facts. Malformed, or NoZone."""
+    """Build a `Calendar` from the facts of a `calendar.version` entry. Raises `Malformed` or `NoZone`."""
     zone = shape.text(facts, "zone")
     if not _ZONE.fullmatch(zone):
         raise shape.Malformed("zone")
@@ -57,7 +57,7 @@ def calendar_of(facts: dict[str, Any]) -> Calendar:
 
 
 def stated(entry: Entry) -> Stated | None:
-    """The period a notice's facts state; None when nothing waits for it."""
+    """Return the period stated in a notice entry, or None if it has none. Raises `Malformed` for invalid facts."""
     period = shape.mapping(entry.facts, "period")
     if period.get("days") is None:
         return None
@@ -75,9 +75,9 @@ def stated(entry: Entry) -> Stated | None:
 def extended(
     entry: Entry, before: Stated, calendar: Calendar, counted_by: Calendar | None = None
 ) -> Lengthened:
-    """The period a `notice.extended` must lead to, by its reason (docs/evidence.md). Malformed without a known one.
+    """Recompute the period that a `notice.extended` entry should produce from the period `before`.
 
-    `counted_by`: the edition of `before`.
+    `counted_by` is the calendar that `before` used. Raises `Malformed` for an unknown reason or invalid facts.
     """
     facts = entry.facts
     why = shape.text(facts, "extended_for")
@@ -101,14 +101,14 @@ def extended(
         )
         earlier = by_days(before.ends, lost_days(*bounds, calendar), calendar)
         if shape.instant(facts, "ends_at") == earlier.ends:
-            return earlier  # earlier versions added the days to the old end, however long the outage lasted
+            return earlier  # earlier releases added the days to the old end, however long the outage lasted
         return after_outage(*bounds, calendar)
     except (OverflowError, ValueError):
         raise shape.Malformed("extended_for") from None
 
 
 def counted(posted: datetime, days: int, calendar: Calendar) -> Period:
-    """A period counted again. Malformed where it runs out of the calendar."""
+    """Recompute a notice period of `days` working days. Raises `Malformed` if the dates are out of range."""
     try:
         return notice_period(posted, days, calendar)
     except (OverflowError, ValueError):

@@ -1,4 +1,4 @@
-"""What the checks look at: each log's head, tree and disclosures as they were found to be what was hashed."""
+"""The state shared by the checks: each log's checkpoint, Merkle tree and hash-verified entries."""
 
 from __future__ import annotations
 
@@ -30,18 +30,18 @@ KEPT = (
     "round.",
     "supervision.",
 )
-"""Kinds whose facts some check needs; of the others only the subject stays in memory."""
+"""Prefixes of the entry kinds whose facts the checks need. For others only kind and subject are retained."""
 Place = tuple[int, int]
-"""Which log, and which entry of it: earlier ones are smaller."""
+"""An entry's position, as (log number, index), which sorts chronologically."""
 RECORDS = "records.csv"
-"""The part with cast-vote records."""
+"""The name of the part that holds cast-vote records."""
 LEAVES = "leaves"
-"""The part of ``log.begun`` with the leaf hashes that the log before holds beyond its last signed head."""
+"""The part of `log.begun` that lists the previous log's leaf hashes after its last checkpoint."""
 
 
 @dataclass(slots=True)
 class Entry:
-    """One disclosure whose entry is its leaf. `facts` are None where they were withheld or are not what was hashed."""
+    """A log entry that matches its leaf. `facts` is None if they are redacted or fail their hash."""
 
     log: str
     index: int
@@ -54,82 +54,82 @@ class Entry:
     facts: dict[str, Any] | None = None
     records: bytes | None = None
     said: dict[str, str] = field(default_factory=dict)
-    """What firms wrote in their quotations, by the part's name."""
+    """The text of bidders' quotations, by part name."""
     withheld: list[str] = field(default_factory=list, kw_only=True)
-    """The names of its parts that are not shown."""
+    """The names of its redacted or missing parts."""
     leaves: bytes = field(default=b"", kw_only=True)
 
     @property
     def code(self) -> str:
-        """The subject's code without its kind."""
+        """Return the subject's code without its `kind:` prefix."""
         return self.subject.partition(":")[2]
 
     def is_before(self, at: datetime) -> bool:
-        """Whether it was surely issued before `at`: its leaf tells whole seconds."""
+        """Return whether the entry was certainly issued before `at`, given that its time is in whole seconds."""
         return self.issued_at < at.replace(microsecond=0)
 
 
 @dataclass(slots=True)
 class Log:
-    """One log of the record. What could not be read is None; the check that looks for it says so."""
+    """One log under verification. Anything unreadable is None and is reported by the check that reads it."""
 
     id: str
     head: Head | None = None
     keys: list[bytes] = field(default_factory=list)
-    """Public keys, 32 bytes each, of the key lines that are right; of a signed head, those that signed it."""
+    """The log's valid 32-byte public keys; after the signature check, only those that signed the checkpoint."""
     witnessed: bool = False
-    """Whether a witness whose key was given from elsewhere cosigned the head."""
+    """Whether the checkpoint was cosigned by a witness whose key the user supplied."""
     tree: Tree | None = None
     entries: dict[int, Entry] = field(default_factory=dict)
-    """Disclosures of the kinds `KEPT`, and every correction."""
+    """The entries of the kinds in `KEPT`, and all corrections, by index."""
     subjects: dict[int, tuple[str, str]] = field(default_factory=dict)
-    """Kind and subject of every disclosure that is its leaf."""
+    """The kind and subject of every entry that matches its leaf."""
     contents: dict[int, bytes] = field(default_factory=dict)
-    """The content's hash of every such disclosure."""
+    """The content hash of every entry that matches its leaf."""
     withheld: list[tuple[int, str, str]] = field(default_factory=list)
-    """Index, part, where: parts that are not shown."""
+    """The (index, part name, location) of each redacted or missing part."""
     told: list[tuple[Entry, dict[str, bytes]]] = field(default_factory=list, kw_only=True)
-    """Of a bundle, each disclosure that is what was hashed, with those of its parts that people read."""
+    """For a bundle, each verified entry with its human-readable parts."""
     whole: bool = False
-    """Whether every entry of the log is in the record."""
+    """Whether the source contains every entry of the log."""
 
     @property
     def size(self) -> int:
-        """How many entries it has: those of its head, and those that the next log names."""
+        """Return the log's provable size: its signed entries plus any that its successor lists."""
         return self.tree.size if self.tree else self.head.size if self.head else 0
 
 
 @dataclass(slots=True)
 class Case:
-    """A record under examination."""
+    """One verification run: the source being checked, the user's trusted inputs and the data read so far."""
 
     record: Record
     known: tuple[Known, ...] = ()
-    """Checkpoints known from elsewhere."""
+    """Checkpoints that the user obtained independently."""
     witnesses: tuple[str, ...] = ()
-    """Key lines of witnesses."""
+    """Witness key lines supplied by the user."""
     cosignatures: bytes | None = None
     manifest: dict[str, Any] | None = None
     logs: dict[str, Log] = field(default_factory=dict)
     doubted: set[str] = field(default_factory=set, kw_only=True)
-    """Files that are not what they should be: nothing is made out of them."""
+    """The paths of files with faults. Nothing is regenerated from them."""
     periods: dict[str, list[tuple[Place, Stated]]] = field(default_factory=dict)
-    """By a notice's code its period, and from which entry on each later one; filled by `period`."""
+    """Each notice's successive periods and the entries that set them, by code. Filled by the `period` check."""
 
     def place(self, entry: Entry) -> Place:
-        """Where a disclosure stands among all: logs that went on from one another come in the order of their ids."""
+        """Return an entry's sortable position across all logs, as (log number, index)."""
         return list(self.logs).index(entry.log), entry.index
 
     def rotated(self, log: Log) -> bool:
-        """Whether a log says that its keys changed; anybody who signs can have it say so."""
+        """Return whether a log claims a key rotation. This is not proof: any signer can add such an entry."""
         return any(kind == "log.key_added" for kind, _ in log.subjects.values())
 
     def untold(self, *kinds: str) -> list[Entry]:
-        """Disclosures of the kinds whose facts are not here: what rests on them cannot be told."""
+        """Return the entries of these kinds whose facts are unavailable."""
         return [entry for entry in self.of(*kinds) if entry.facts is None]
 
     def of(self, *kinds: str) -> Iterator[Entry]:
-        """Disclosures of the kinds (one that ends in a dot is a family), in each log's order."""
+        """Yield the entries of these kinds in log order. A kind ending in a dot matches as a prefix."""
         for log in self.logs.values():
             for index in sorted(log.entries):
                 entry = log.entries[index]

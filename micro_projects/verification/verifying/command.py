@@ -1,4 +1,4 @@
-"""The command: what is read, what is said, and with which exit: 0 clean, 1 faults, 2 unreadable."""
+"""The `verify` command line. Exit status is 0 if clean, 1 for faults and 2 for unreadable input."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ CLEAN, FAULTS, UNREADABLE = 0, 1, 2
 
 
 def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = None) -> int:
-    """Verify as `argv` asks; the exit status."""
+    """Run the verifier with the arguments `argv`, print the report and return the exit status."""
     out, err = out or sys.stdout, err or sys.stderr
     asked = _parser().parse_args(argv)
     language = words.chosen(asked.lang)
-    if isinstance(out, io.TextIOWrapper):  # a file on Windows takes only the signs of its code page
+    if isinstance(out, io.TextIOWrapper):  # redirected output on Windows accepts only its code page
         out.reconfigure(encoding="utf-8" if asked.json else None, errors="backslashreplace")
     try:
         report = verify(asked.what, asked.at_least, asked.witness, err)
@@ -43,7 +43,7 @@ def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = Non
         TypeError,
         ValueError,
     ) as mistake:
-        # whatever slipped through: never a pass, and never a page of code at a person
+        # An unexpected error must neither pass nor show a traceback.
         broke = Unreadable(asked.what, "unexpected", kind=type(mistake).__name__)
         _print_unreadable(broke, language, asked.json, out, err)
         return UNREADABLE
@@ -54,9 +54,7 @@ def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = Non
         else:
             out.writelines(f"{line}\n" for line in lines(report, language))
         out.flush()
-    except (
-        BrokenPipeError
-    ):  # `| head`: whoever read it has enough; python would complain once more at its end
+    except BrokenPipeError:  # the reader closed the pipe (`| head`): avoid a second error at exit
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
     return CLEAN if report.ok else FAULTS
 
@@ -64,7 +62,10 @@ def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = Non
 def verify(
     what: str, at_least: Sequence[str] = (), witness: Sequence[str] = (), to: TextIO | None = None
 ) -> Report:
-    """Read `what` and check it; Unreadable where it cannot be."""
+    """Verify the ZIP, folder or URL `what` and return the report. Raises `Unreadable` if it cannot be read.
+
+    `at_least` lists known checkpoints and `witness` lists key lines or files. Progress is drawn on `to`.
+    """
     told = tuple(known.read(one) for one in at_least)
     keys = tuple(line for one in witness for line in _key_lines(one))
     record = open_record(what)
@@ -76,7 +77,7 @@ def verify(
 
 
 def lines(report: Report, language: str) -> list[str]:
-    """The report for people: faults first, then what could not be told, what was looked at, the verdict."""
+    """Format the report as text lines: faults, unchecked items, counts and the verdict."""
     colon = "：" if language == "zh" else ": "
     found = [
         f"{check}: {words.printable(f.where)}: {words.say(words.WORDS, f.code, language, f.facts)}"
@@ -96,14 +97,14 @@ def lines(report: Report, language: str) -> list[str]:
     but = "clean_unproved" if "key_unproved" in said else "clean_but"
     verdict = "faults" if report.faults else but if report.cannots else "clean"
     count = len(report.faults) or len(report.cannots)
-    reach = "unsigned_missing" if report.faults else "only_hashes"  # what the verdict may be due to
+    reach = "unsigned_missing" if report.faults else "only_hashes"  # a caveat that may explain the verdict
     last = [words.say(words.FRAME, code, language, {"count": count}) for code in (verdict, *said & {reach})]
     found.append(("" if language == "zh" else " ").join(last))
     return found
 
 
 def as_json(report: Report, language: str) -> dict[str, object]:
-    """The report for programs."""
+    """Return the report as a JSON-serialisable dict."""
 
     def told(check: str, where: str, code: str, facts: dict[str, str | int]) -> dict[str, str]:
         what = words.say(words.WORDS, code, language, facts)
@@ -130,7 +131,7 @@ def _print_unreadable(no: Unreadable, language: str, as_text: bool, out: TextIO,
 
 
 def _key_lines(given: str) -> list[str]:
-    """A witness's key line, or the lines of a file of them."""
+    """Return the witness key lines in `given`, which is one key line or a file of them. Raises `Unreadable`."""
     try:
         path = Path(given)
         if "+" in given and not path.is_file():
@@ -142,7 +143,7 @@ def _key_lines(given: str) -> list[str]:
 
 
 def _cosignatures(what: str) -> bytes | None:
-    """The witnesses' lines that stand beside a bundle."""
+    """Return the content of the `.cosignatures` file next to a bundle, or None if there is none."""
     beside = Path(what.rstrip("/") + ".cosignatures")
     try:
         if "://" in what or not beside.is_file():

@@ -1,4 +1,4 @@
-"""All checks over one record, in the order in which each rests on those before."""
+"""Run all checks on one source, in dependency order."""
 
 from __future__ import annotations
 
@@ -49,13 +49,13 @@ CHECKS: tuple[tuple[str, Callable[[Case], Iterator[ReportLine]]], ...] = (
     ("readable", page),
     ("readable", tables),
 )
-"""What is checked once everything was read. Before: `files`, `signature`, `root`; per disclosure `leaf`, `content`."""
+"""The checks run after loading. `files`, `signature` and `root` run before it; `leaf` and `content` during it."""
 
 NAMES = tuple(dict.fromkeys(["files", "signature", "root", "leaf", "content", *(name for name, _ in CHECKS)]))
 
 
 def examine(case: Case, progress: Progress) -> Report:
-    """Check everything; Unreadable where there is nothing to check."""
+    """Run every check and return the report. Raises `Unreadable` if the source cannot be checked at all."""
     report = Report()
     report.add("files", files(case, progress))
     case.logs = {log: Log(log) for log in sorted(case.record.logs(), key=turn)}

@@ -1,4 +1,4 @@
-"""What the checks of votes and money say, in Chinese and English; `words` takes it in."""
+"""Chinese and English messages for the vote and money checks, merged into `words.WORDS`."""
 
 from __future__ import annotations
 

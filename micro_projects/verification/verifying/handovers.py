@@ -1,5 +1,7 @@
-"""From a key that is trusted to later ones (docs/log.md): each stands in a ``log.key_added`` of a tree that a trusted
-one signed. A signature beside a trusted one shows nothing: anybody can add a line to a note.
+"""Follow key rotations from a trusted key (docs/reference/log-format.md).
+
+A new key is trusted only if a trusted key signed a tree containing its `log.key_added` entry. Signing next to a
+trusted key proves nothing, since anyone can add a line to a note.
 """
 
 from __future__ import annotations
@@ -14,7 +16,7 @@ from micro_projects.verification.verifying import shape
 
 
 def listed(raw: bytes) -> list[Any]:
-    """The handovers of ``/log/<log>/handovers``, unchecked; none where it is not of the form."""
+    """Parse the unverified key rotation proofs from `/log/<log>/handovers`; return an empty list if malformed."""
     try:
         return shape.get_list(shape.load(raw), "handovers")
     except shape.Malformed:
@@ -22,7 +24,7 @@ def listed(raw: bytes) -> list[Any]:
 
 
 def named(handovers: Sequence[Any]) -> list[note.Verifier]:
-    """The keys that are said to have signed them."""
+    """Return the keys that the rotation proofs claim as their signers, unverified."""
     keys: list[note.Verifier] = []
     for one in handovers:
         with suppress(shape.Malformed, note.BadNote):
@@ -33,9 +35,9 @@ def named(handovers: Sequence[Any]) -> list[note.Verifier]:
 def follow(
     trusted: Sequence[note.Verifier], handovers: Sequence[Any], since: int
 ) -> dict[note.Verifier, int]:
-    """Every key that `trusted` are shown to have handed over to, one after the other, with its entry's index.
+    """Return the keys reachable from `trusted` through valid rotation proofs, with the index announcing each.
 
-    Only entries from `since` on count: a key's trees disclose the keys before it too, and those have ended.
+    Only entries from `since` onwards count, because a key's tree also contains its retired predecessors.
     """
     later: dict[note.Verifier, int] = {}
     for one in handovers:

@@ -1,4 +1,4 @@
-"""A checkpoint's text, read without any key: also where no library for signatures is installed."""
+"""Parse a checkpoint without verifying it, so that no cryptography library is needed."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ _SIZE = re.compile(r"0|[1-9][0-9]{0,18}", re.ASCII)
 
 
 class BadHead(ValueError):  # noqa: N818 - reads as what it says
-    """Not the text of a checkpoint."""
+    """The text is not a valid checkpoint."""
 
 
 class Head(NamedTuple):
-    """Which log, how many entries, which root."""
+    """A checkpoint's origin, size and root."""
 
     origin: str
     size: int
@@ -24,7 +24,7 @@ class Head(NamedTuple):
 
 
 def head_of(raw: bytes) -> Head:
-    """The head a signed note speaks of (C2SP tlog-checkpoint); nothing is said about its signatures."""
+    """Parse a signed note as a C2SP tlog-checkpoint without checking signatures. Raises `BadHead` if invalid."""
     text, gap, _ = raw.rpartition(b"\n\n")
     try:
         lines = text.decode("utf-8").split("\n")

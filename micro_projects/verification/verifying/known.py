@@ -1,4 +1,4 @@
-"""A checkpoint known from elsewhere: from a sheet's QR, a witness, an earlier look."""
+"""Parse checkpoints that the user obtained independently: from a QR code, a witness or an earlier run."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _SIZE = re.compile(r"0|[1-9][0-9]{0,15}", re.ASCII)
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """What is known. `log` and `origin` are empty where it does not say; a sheet also knows an entry and a key."""
+    """An independently known checkpoint. `log` and `origin` may be empty; a QR code also gives an entry and a key."""
 
     size: int
     root: bytes
@@ -29,13 +29,13 @@ class Known:
     index: int | None = None
     content: bytes = b""
     fingerprint: str = ""
-    """The beginning of the SHA-256 of the log's key, hexadecimal."""
+    """A hex prefix of the SHA-256 of the log's key."""
     note: bytes = b""
-    """The whole signed note, where it came as one."""
+    """The full signed note, if one was supplied."""
 
 
 def read(given: str) -> Known:
-    """`given` is SIZE:ROOTHEX, a sheet's address, or a file with a checkpoint's note. Unreadable otherwise."""
+    """Parse `SIZE:ROOTHEX`, a printed notice's QR URL, or the path of a checkpoint file. Raises `Unreadable`."""
     pair = _PAIR.fullmatch(given)
     if pair:
         return Known(int(pair[1]), bytes.fromhex(pair[2]))

@@ -1,44 +1,44 @@
-"""How much is read of what anybody may have made: every bound in one place."""
+"""The verifier's size and time limits for untrusted input."""
 
 from __future__ import annotations
 
 MOST_FILES = 200_000
-"""Files of a bundle. A log of a million entries has some four thousand tiles; the rest are disclosures."""
+"""The maximum number of files in a bundle. A million-entry log has about 4,000 tiles."""
 MOST_ARCHIVE = 2 * 1024**3
-"""Bytes of a ZIP, and of all its files together, unpacked."""
+"""The maximum bytes of a ZIP, packed or unpacked."""
 MOST_FILE = 128 * 1024**2
-"""Bytes of one file."""
+"""The maximum bytes of one file."""
 MOST_DIRECTORY = 64 * 1024**2
-"""Bytes of a ZIP's list of files."""
+"""The maximum bytes of a ZIP's central directory."""
 MOST_RATIO = 200
-"""How much smaller a packed file may be than what it unpacks to; text packs about tenfold."""
+"""The maximum compression ratio. Text compresses about tenfold."""
 MOST_PATH = 240
 MOST_DEPTH = 12
-"""Folders within folders."""
+"""The maximum folder depth."""
 MOST_MANIFEST = 64 * 1024**2
 MOST_KEYS = 64 * 1024
 MOST_NOTE = 256 * 1024
 MOST_DISCLOSURE = 16 * 1024**2
-"""Bytes of a disclosure's machine form: texts and records stand in it."""
+"""The maximum bytes of an entry's JSON form, which includes its text parts."""
 MOST_LOGS = 64
 MOST_LEAVES = 2**21
-"""Entries of a log; 64 MiB of leaf hashes."""
+"""The maximum entries in a log, equal to 64 MiB of leaf hashes."""
 MOST_KEPT = 256 * 1024**2
-"""Bytes of facts and records that stay in memory until every disclosure was read."""
+"""The maximum bytes of facts and records held in memory for later checks."""
 MOST_LINES = 200
-"""Lines one check may say; then only how many more."""
+"""The maximum report lines of one type per check. The rest are only counted."""
 MOST_DAYS = 250
-"""Working days of a period: a year's."""
+"""The maximum working days in a period, about one year."""
 MOST_CODES = 1_000_000
-"""In a lot's population."""
+"""The maximum size of a draw's population."""
 MOST_PROJECTS = 300
-"""On one ballot; people are asked to choose among a dozen."""
+"""The maximum projects on one ballot, which normally has about a dozen."""
 MOST_BALLOTS = 1_000_000
 
 TIMEOUT = 20.0
-"""Seconds until an address must have answered something."""
+"""Seconds to wait for a server to send anything."""
 LONGEST = 300.0
-"""Seconds for one answer as a whole."""
+"""The maximum seconds for one complete response."""
 MOST_REDIRECTS = 3
 MOST_FETCHED = 4 * 1024**3
-"""Bytes of all answers together."""
+"""The maximum bytes of all responses together."""

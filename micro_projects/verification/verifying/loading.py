@@ -1,5 +1,4 @@
-"""Every disclosure read once, in the log's order: leaf and content are checked as it goes by, and what later
-checks rest on is kept."""
+"""Read each entry once, running the `leaf` and `content` checks and retaining what later checks need."""
 
 from __future__ import annotations
 
@@ -14,7 +13,10 @@ from micro_projects.verification.verifying.report import Fault, Report, Unreadab
 
 
 def load(case: Case, report: Report, progress: Progress) -> None:
-    """Read and check every disclosure of every log; the newest log first, for it may name entries of the one before."""
+    """Read and check every entry into `case`. Raises `Unreadable` if the retained data exceeds `MOST_KEPT`.
+
+    The newest log goes first, because it may list unsigned entries of its predecessor.
+    """
     kept = 0
     for log in reversed(case.logs.values()):
         unsigned.take_in(case, log)
@@ -34,7 +36,7 @@ def load(case: Case, report: Report, progress: Progress) -> None:
 
 
 def _take(case: Case, log: Log, report: Report, one: Told) -> int:
-    """Check one disclosure; how many bytes of it were kept."""
+    """Check one entry's leaf and content; return how many of its bytes are retained in memory."""
     if isinstance(one.raw, Fault):
         report.add("leaf", [one.raw])
         return 0

@@ -1,4 +1,4 @@
-"""Every posting disclosed, by cycle and number, whichever disclosure says it; what several say must be the same."""
+"""Collect the published ledger postings by cycle and number. Repeated postings must agree."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from micro_projects.verification.verifying.report import ReportLine, fault
 
 MONTH, YEAR = "money.month", "money.year"
 POSTING = tuple(sorted({f"money.{act}" for act, _, _ in FLOWS}))
-"""Kinds that move money: each has postings of the act it is named after, and no others."""
+"""The entry kinds that move money. Each holds only postings of the type it is named after."""
 _OF_CYCLE = re.compile(r"(.+)-R?[0-9]+$", re.ASCII)
 
 
 class Posting(NamedTuple):
-    """One posting as it was disclosed with its act. Amounts in fen."""
+    """One published ledger posting, with its amount in fen."""
 
     number: int
     act: str
@@ -32,25 +32,25 @@ class Posting(NamedTuple):
 
 @dataclass(slots=True)
 class Ledger:
-    """One cycle's postings, in the order of the log."""
+    """One cycle's postings and statements, in log order."""
 
     cycle: str
     postings: dict[int, Posting] = field(default_factory=dict)
     where: dict[int, Entry] = field(default_factory=dict)
-    """The act's disclosure, by the posting's number."""
+    """The entry that published each posting, by posting number."""
     monthly: dict[int, Posting] = field(default_factory=dict)
     months: list[tuple[Entry, int]] = field(default_factory=list)
-    """Monthly statements, each with the number of the last posting disclosed before it or in it."""
+    """Monthly statements, each with the last posting number published in or before it."""
     years: list[tuple[Entry, int]] = field(default_factory=list)
-    """The year's statement, with the same."""
+    """Annual statements, each with the last posting number published before it."""
     brought: list[tuple[Entry, str, int]] = field(default_factory=list)
-    """What came in from an earlier cycle: where it is said, that cycle's code, fen."""
+    """Amounts brought forward, as (entry, earlier cycle's code, fen)."""
     last: int = 0
-    """The number of the last posting disclosed so far."""
+    """The highest posting number published so far."""
 
 
 class Unseen:
-    """Acts that moved a subject's money and whose facts are not here: their kinds are public."""
+    """An index of the money entries without facts, by subject. Their kinds remain public."""
 
     def __init__(self, case: Case) -> None:
         self._first: dict[str, dict[str, Place]] = {}
@@ -59,12 +59,12 @@ class Unseen:
             acts.setdefault(entry.kind.removeprefix("money."), case.place(entry))
 
     def before(self, subject: str, place: Place) -> set[str]:
-        """Those that stand earlier in the log."""
+        """Return the posting types of a subject's entries without facts that precede log position `place`."""
         return {act for act, at in self._first.get(subject, {}).items() if at < place}
 
 
 def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[ReportLine]:
-    """Fill `found`, by cycle; what is posted twice or out of turn is said."""
+    """Collect the postings into `found` by cycle, yielding faults for duplicate, mismatched or out-of-order ones."""
 
     def look(entry: Entry) -> Iterator[ReportLine]:
         facts = entry.facts
@@ -101,7 +101,7 @@ def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[ReportLine]:
 
 
 def cycle_of(entry: Entry) -> str:
-    """The code of the cycle whose money it is: as the facts say, else as the subject's code begins."""
+    """Return the cycle code of a money entry, from its facts or else its subject's code."""
     assert entry.facts is not None
     if "cycle" in entry.facts:
         return shape.text(entry.facts, "cycle")
@@ -111,7 +111,7 @@ def cycle_of(entry: Entry) -> str:
 
 
 def posting_of(line: Any, subject: str) -> Posting:
-    """One posting of a disclosure's facts."""
+    """Parse one posting from an entry's facts. Raises `Malformed` if it is invalid."""
     return Posting(
         shape.number(line, "number", 1),
         shape.text(line, "act"),

@@ -1,4 +1,4 @@
-"""A bar on a terminal for what takes longer than a second."""
+"""A terminal progress bar for runs longer than a second."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ _AFTER, _EVERY, _WIDTH = 1.0, 0.1, 30
 
 
 class Progress:
-    """Draws on `to` when that is a terminal; draws nothing otherwise."""
+    """A progress bar on the stream `to`, shown only if it is a terminal."""
 
     def __init__(self, to: TextIO = sys.stderr) -> None:
         self._to = to
@@ -20,7 +20,7 @@ class Progress:
         self._began = self._drawn = time.monotonic()
 
     def over(self, name: str, items: Iterable[T], count: int = 0) -> Iterator[T]:
-        """`items`, as they are taken; `count` says about how many where they have no length."""
+        """Yield `items` while drawing a bar labelled `name`. `count` estimates the total if they have no length."""
         if not self._shown:
             yield from items
             return

@@ -1,4 +1,4 @@
-"""What the check `readable` says, in Chinese and English; `words` takes it in."""
+"""Chinese and English messages for the `readable` check, merged into `words.WORDS`."""
 
 from __future__ import annotations
 

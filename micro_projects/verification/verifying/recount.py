@@ -1,4 +1,4 @@
-"""A round counted again from what was disclosed of it: the same pure counting, fed from a stranger's file."""
+"""Recount a voting round from untrusted published records, using the application's own counting code."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _RECEIPT = "receipt"
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """What the records come to."""
+    """The result of a recount."""
 
     ballots: int
     order: list[str]
@@ -34,7 +34,7 @@ class Result:
 
 
 def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], str]:
-    """The ballots of ``records.csv``, and which fault stands against them (empty: none)."""
+    """Parse and validate `records.csv` against the frozen terms; return (ballots, fault code or empty string)."""
     try:
         rows = list(csv.reader(io.StringIO(records.decode("utf-8"), newline=""), strict=True))
     except (UnicodeDecodeError, csv.Error):
@@ -70,7 +70,7 @@ def _terms(frozen: dict[str, Any]) -> Terms:
 
 
 def _may(terms: Terms, ballot: Ballot) -> bool:
-    """Whether a ballot may say so, in the one way in which it is sealed."""
+    """Return whether a ballot is valid under `terms` and already in its normalised form."""
     try:
         return require_ballot(terms, ballot) == ballot
     except Refused:
@@ -78,9 +78,9 @@ def _may(terms: Terms, ballot: Ballot) -> bool:
 
 
 def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, int] | None) -> Result:
-    """Count by the frozen rule. Refused or ValueError where what is frozen contradicts itself.
+    """Count the ballots by the frozen rule. Raises `Refused` or `ValueError` if the frozen terms are inconsistent.
 
-    `lot`: None where none was prepared; empty where one was, and its order is not known.
+    `lot` holds the tie-break ranks: None if no draw was prepared, and empty if its order is unknown.
     """
     lines = shape.get_list(frozen, "projects")
     if len(lines) > MOST_PROJECTS:
@@ -114,13 +114,13 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
 
 
 def least_score(frozen: dict[str, Any], ballots: int) -> int | None:
-    """The least score for so many ballots, as it was frozen."""
+    """Return the minimum winning score under the frozen terms for this many ballots, or None if there is none."""
     floor = None if frozen.get("least_floor") is None else shape.number(frozen, "least_floor")
     return least_of(shape.text(frozen, "rule"), floor, _optional(frozen, "least_share"), ballots)
 
 
 def _optional(frozen: dict[str, Any], name: str) -> int:
-    """0 where it was not frozen."""
+    """Return the integer `name` from the frozen terms, or 0 if it is absent."""
     return shape.number(frozen, name) if frozen.get(name) is not None else 0
 
 

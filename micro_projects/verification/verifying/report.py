@@ -1,4 +1,4 @@
-"""What checks say: a fault, what they cannot tell, how much they looked at. Each line names its check and where."""
+"""The verifier's report: faults, unchecked items and counts, each attributed to a check."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ T = TypeVar("T")
 
 
 class Fault(NamedTuple):
-    """Something does not hold. `code` names the sentence in `words`, `facts` fill it."""
+    """A failed check. `code` is a message key in `words`, and `facts` are its arguments."""
 
     where: str
     code: str
@@ -22,7 +22,7 @@ class Fault(NamedTuple):
 
 
 class Cannot(NamedTuple):
-    """Something cannot be told from what is there: never a pass, never a fault."""
+    """Something that cannot be checked with the available data. It is neither a pass nor a fault."""
 
     where: str
     code: str
@@ -30,7 +30,7 @@ class Cannot(NamedTuple):
 
 
 class Checked(NamedTuple):
-    """So many more things were looked at."""
+    """A count of items that a check examined."""
 
     things: int
 
@@ -39,17 +39,17 @@ ReportLine = Fault | Cannot | Checked
 
 
 def fault(where: str, code: str, **facts: Known) -> Fault:
-    """A fault at `where`."""
+    """Return a report line for a fault at `where`, with the message `code` and its arguments."""
     return Fault(where, code, facts)
 
 
 def report_unchecked(where: str, code: str, **facts: Known) -> Cannot:
-    """What cannot be told at `where`."""
+    """Return a report line saying that something at `where` could not be checked."""
     return Cannot(where, code, facts)
 
 
 class Unreadable(Exception):  # noqa: N818 - reads as what it says
-    """What was given is no record at all, or one made to do harm: one line, exit 2."""
+    """The input is invalid or malicious and cannot be verified at all. The command exits with status 2."""
 
     def __init__(self, where: str, code: str, **facts: Known) -> None:
         super().__init__(code)
@@ -57,7 +57,7 @@ class Unreadable(Exception):  # noqa: N818 - reads as what it says
 
 
 class Broken(Exception):  # noqa: N818 - reads as what it says
-    """One file is missing or damaged: a fault that names it; the rest is still checked."""
+    """One file is missing or damaged. It is reported as a fault and verification continues."""
 
     def __init__(self, where: str, code: str, **facts: Known) -> None:
         super().__init__(code)
@@ -66,7 +66,7 @@ class Broken(Exception):  # noqa: N818 - reads as what it says
 
 @dataclass(slots=True)
 class Report:
-    """Everything said, in the order of the checks."""
+    """The results of all checks, in the order they ran."""
 
     faults: list[tuple[str, Fault]] = field(default_factory=list)
     cannots: list[tuple[str, Cannot]] = field(default_factory=list)
@@ -75,7 +75,7 @@ class Report:
     said: Counter[tuple[str, type]] = field(default_factory=Counter)
 
     def add(self, check: str, lines: Iterable[ReportLine]) -> None:
-        """Take what `check` says; past MOST_LINES of a kind only the number is kept."""
+        """Add a check's report lines. Beyond `MOST_LINES` of one type, they are only counted."""
         for line in lines:
             if isinstance(line, Checked):
                 self.checked[check] += line.things
@@ -88,7 +88,7 @@ class Report:
                     self.cannots.append((check, line))
 
     def take(self, check: str, lines: Generator[ReportLine, None, T]) -> T:
-        """Take what `check` says, and what it comes back with."""
+        """Add the report lines that a check's generator yields, and return the generator's return value."""
         result: list[T] = []
 
         def said() -> Iterator[ReportLine]:
@@ -98,7 +98,7 @@ class Report:
         return result[0]
 
     def close(self) -> None:
-        """Say how many lines were left off."""
+        """Append a line for each check saying how many of its lines were omitted."""
         for (check, kind), count in sorted(self.said.items(), key=lambda item: item[0][0]):
             if count <= MOST_LINES:
                 continue
@@ -109,5 +109,5 @@ class Report:
 
     @property
     def ok(self) -> bool:
-        """Whether no fault was found."""
+        """Return whether no fault was found."""
         return not self.faults

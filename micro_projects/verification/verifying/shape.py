@@ -1,4 +1,4 @@
-"""Taking plain values out of what anybody wrote: strict JSON, and facts of the kind they must be."""
+"""Strict JSON parsing and typed field access for untrusted input. Every failure raises `Malformed`."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from typing import Any
 
 LARGEST_INT = 2**53 - 1
 _LONGEST_INT = 17
-"""Characters of the longest number that is read, sign included."""
+"""The maximum length of an integer literal, including its sign."""
 
 
 class Malformed(ValueError):  # noqa: N818 - reads as what it says
-    """A value is missing or of another kind; `key` says which."""
+    """A value is missing or has the wrong type. `key` names it."""
 
     def __init__(self, key: str) -> None:
         super().__init__(key)
@@ -20,8 +20,11 @@ class Malformed(ValueError):  # noqa: N818 - reads as what it says
 
 
 def load(data: bytes) -> Any:
-    """The JSON value of `data`. Malformed for another encoding, keys given twice, floats, numbers past
-    2^53-1, half surrogate pairs, and nesting deeper than the reader's stack."""
+    """Parse JSON strictly.
+
+    Raises `Malformed` for non-UTF-8 data, duplicate keys, floats, integers beyond 2^53-1, lone surrogates and
+    excessive nesting.
+    """
     try:
         value = json.loads(
             data.decode("utf-8"),
@@ -30,7 +33,7 @@ def load(data: bytes) -> Any:
             parse_constant=_no_float,
             parse_int=_whole,
         )
-        if rb"\u" in data:  # only an escape can hide half a surrogate pair
+        if rb"\u" in data:  # only an escape can produce a lone surrogate
             json.dumps(value, ensure_ascii=False).encode("utf-8")
     except Malformed:
         raise
@@ -61,7 +64,7 @@ def _whole(written: str) -> int:
 
 
 def mapping(value: Any, key: str = "") -> dict[str, Any]:
-    """`value`, or `value[key]`, which must be an object."""
+    """Return `value[key]`, or `value` itself if no key is given. Raises `Malformed` unless it is a dict."""
     found = _get(value, key)
     if not isinstance(found, dict):
         raise Malformed(key or "object")
@@ -69,7 +72,7 @@ def mapping(value: Any, key: str = "") -> dict[str, Any]:
 
 
 def get_list(value: Any, key: str) -> list[Any]:
-    """`value[key]`, a list."""
+    """Return `value[key]`. Raises `Malformed` unless it is a list."""
     found = _get(value, key)
     if not isinstance(found, list):
         raise Malformed(key)
@@ -77,7 +80,7 @@ def get_list(value: Any, key: str) -> list[Any]:
 
 
 def text(value: Any, key: str) -> str:
-    """`value[key]`, a string."""
+    """Return `value[key]`. Raises `Malformed` unless it is a string."""
     found = _get(value, key)
     if not isinstance(found, str):
         raise Malformed(key)
@@ -85,7 +88,7 @@ def text(value: Any, key: str) -> str:
 
 
 def number(value: Any, key: str, least: int = 0) -> int:
-    """`value[key]`, a whole number of at least `least`."""
+    """Return `value[key]`. Raises `Malformed` unless it is an integer of at least `least`."""
     found = _get(value, key)
     if not isinstance(found, int) or isinstance(found, bool) or not least <= found <= LARGEST_INT:
         raise Malformed(key)
@@ -93,7 +96,7 @@ def number(value: Any, key: str, least: int = 0) -> int:
 
 
 def flag(value: Any, key: str) -> bool:
-    """`value[key]`, true or false."""
+    """Return `value[key]`. Raises `Malformed` unless it is a boolean."""
     found = _get(value, key)
     if not isinstance(found, bool):
         raise Malformed(key)
@@ -101,7 +104,7 @@ def flag(value: Any, key: str) -> bool:
 
 
 def texts(value: Any, key: str) -> list[str]:
-    """`value[key]`, a list of strings."""
+    """Return `value[key]`. Raises `Malformed` unless it is a list of strings."""
     found = get_list(value, key)
     if not all(isinstance(one, str) for one in found):
         raise Malformed(key)
@@ -109,17 +112,17 @@ def texts(value: Any, key: str) -> list[str]:
 
 
 def numbers(value: Any, key: str) -> list[int]:
-    """`value[key]`, a list of whole numbers from 1."""
+    """Return `value[key]`. Raises `Malformed` unless it is a list of positive integers."""
     return [number({key: one}, key, 1) for one in get_list(value, key)]
 
 
 def digest(value: Any, key: str) -> bytes:
-    """`value[key]`, 64 lower-case hexadecimal digits."""
+    """Return `value[key]` decoded to 32 bytes. Raises `Malformed` unless it is 64 lower-case hex digits."""
     return hash_of(text(value, key), key)
 
 
 def hash_of(written: str, key: str) -> bytes:
-    """The 32 bytes of 64 lower-case hexadecimal digits."""
+    """Decode 64 lower-case hex digits to 32 bytes. Raises `Malformed`, naming `key`, for anything else."""
     try:
         found = bytes.fromhex(written)
     except ValueError:
@@ -130,12 +133,12 @@ def hash_of(written: str, key: str) -> bytes:
 
 
 def instant(value: Any, key: str) -> datetime:
-    """`value[key]`, a time in ISO 8601 with its zone."""
+    """Return `value[key]` as a datetime. Raises `Malformed` unless it is ISO 8601 with a UTC offset."""
     return time_of(text(value, key), key)
 
 
 def time_of(written: str, key: str) -> datetime:
-    """The instant of a time in ISO 8601 with its zone."""
+    """Parse an ISO 8601 time with a UTC offset, in the years 1900 to 2900. Raises `Malformed`, naming `key`."""
     try:
         found = datetime.fromisoformat(written)
         if found.utcoffset() is None or not 1900 <= found.year <= 2900:

@@ -1,7 +1,7 @@
-"""The verifier's own source, for the `verifier/` folder of an evidence bundle: exactly what it imports, no more.
+"""Collect the verifier's source and the modules it imports, for an evidence bundle's `verifier/` folder.
 
-`python -I verifier FILE.zip` then runs it with nothing of ours installed; only `cryptography` is needed, and
-`httpx` for addresses. Where numpy is installed, rounds of equal shares are counted again quicker, to the same result.
+`python -I verifier FILE.zip` then works without this application. It needs `cryptography`, and `httpx` for URLs;
+`numpy` is optional and speeds up equal-shares recounts.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from micro_projects.kernel.thread_safety import made_once, parsing
 ROOT = "micro_projects"
 PACKAGE = Path(__file__).resolve().parents[2]
 _BESIDE = re.compile(rb"""Path\(__file__\)\.with_name\("([a-z_]+\.(?:toml|json|html))"\)""")
-"""A data file that a module reads from beside itself."""
+"""Matches a module's reference to a data file in its own folder."""
 FIRST = (f"{ROOT}.verification.verifying", f"{ROOT}.verification.verifying.__main__")
 MAIN = '''"""The verifier, out of an evidence bundle: ``python -I verifier FILE.zip`` (python 3.11 or later)."""
 
@@ -39,7 +39,7 @@ sys.exit(run(sys.argv[1:]))
 
 
 def source_files() -> dict[str, bytes]:
-    """Path below `verifier/` → bytes, sorted; the same for the same sources."""
+    """Return the verifier's files, keyed and sorted by their path under `verifier/`."""
     return dict(_sources())
 
 
@@ -51,7 +51,7 @@ def _sources() -> dict[str, bytes]:
         name = todo.pop()
         path = _file(name)
         if path is None:
-            continue  # a name taken out of a module, not a module
+            continue  # an imported attribute, not a module
         shown = name.replace(".", "/") + ("/__init__.py" if path.name == "__init__.py" else ".py")
         if shown not in found:
             found[shown] = path.read_bytes()
@@ -64,7 +64,7 @@ def _sources() -> dict[str, bytes]:
 
 
 def _file(name: str) -> Path | None:
-    """Where a module of ours lies; None for a name that is none."""
+    """Return the source file of one of our modules or packages, or None if `name` is not one."""
     below = PACKAGE.joinpath(*name.split(".")[1:])
     for path in (below / "__init__.py", below.with_name(f"{below.name}.py")):
         if path.is_file():
@@ -79,7 +79,7 @@ def _parents(name: str) -> Iterator[str]:
 
 
 def _imported(source: bytes, name: str) -> Iterator[str]:
-    """Every module of ours that a source may import, wherever in it."""
+    """Yield the dotted names that `source` imports from this application, including inside functions."""
     with parsing():
         tree = ast.parse(source, name)
     for node in ast.walk(tree):

@@ -1,4 +1,4 @@
-"""What is said of a log that goes on from another or with another key, in Chinese and English; `words` takes it in."""
+"""Chinese and English messages about successor logs and key rotation, merged into `words`."""
 
 from __future__ import annotations
 
@@ -53,4 +53,4 @@ REACH: Mapping[str, tuple[str, str]] = {
         "them on the application's pages, and ask for other evidence of them.",
     ),
 }
-"""What follows the verdict, by the line that limits it."""
+"""Caveats appended to the verdict, by the code of the report line that triggers them."""

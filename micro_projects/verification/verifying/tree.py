@@ -1,4 +1,4 @@
-"""A log's tree put together again from its leaf hashes: any earlier root, and what its tiles must hold."""
+"""A log's Merkle tree rebuilt from its leaf hashes, for checking roots and tiles."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ HASH = merkle.HASH_BYTES
 
 
 class Tree:
-    """The complete nodes over `leaves` (32 bytes each, one after the other), level by level."""
+    """A Merkle tree built from concatenated 32-byte leaf hashes, storing each level's complete nodes."""
 
     __slots__ = ("levels", "size")
 
@@ -21,25 +21,25 @@ class Tree:
             self.levels.append(_parents(self.levels[-1]))
 
     def node(self, level: int, index: int) -> bytes:
-        """A complete node."""
+        """Return the hash of the complete node at this level and index."""
         return self.levels[level][HASH * index : HASH * index + HASH]
 
     def leaf(self, index: int) -> bytes:
-        """The hash of entry `index`."""
+        """Return the leaf hash of the entry at `index`."""
         return self.node(0, index)
 
     def root(self, size: int) -> bytes:
-        """The root of the first `size` leaves."""
+        """Return the Merkle root of the first `size` leaves."""
         return merkle.root(size, self.node)
 
     def tile(self, level: int, index: int, width: int) -> bytes:
-        """What the tile (level, index) of `width` hashes must hold."""
+        """Return the expected bytes of the tile at (level, index) with `width` hashes."""
         row = self.levels[8 * level] if 8 * level < len(self.levels) else b""
         start = HASH * 256 * index
         return row[start : start + HASH * width]
 
 
 def _parents(row: bytes) -> bytes:
-    # One hash over the two children as they lie: half the work of taking them apart first.
+    # Hash both children as one slice, which is half the work of splitting them first.
     last = len(row) // (2 * HASH) * 2 * HASH
     return b"".join([sha256(b"\x01" + row[at : at + 2 * HASH]).digest() for at in range(0, last, 2 * HASH)])

@@ -1,7 +1,7 @@
-"""Entries that a log holds beyond its last signed head when another goes on from it.
+"""Handle the entries that a log had after its last checkpoint when a successor log began.
 
-The next log's first entry names their leaves, and so they are proven. Where it does not (earlier versions, or the log
-before is not here) they are missing, which is said and excuses no fault: any operator can say that of their log.
+The successor's first entry lists their leaves, which proves them. If it does not (older releases), or the old log
+is absent, they are reported as missing. That excuses no fault, since any operator could claim it.
 """
 
 from __future__ import annotations
@@ -17,9 +17,9 @@ from micro_projects.verification.verifying.tree import HASH, Tree
 
 
 def take_in(case: Case, log: Log) -> None:
-    """Make a log's tree longer by the leaves that the next one names; that one was read."""
+    """Extend a log's tree with the unsigned leaves listed by its successor, which must already be loaded."""
     for begun in case.of("log.begun"):
-        with suppress(shape.Malformed):  # `told` says so
+        with suppress(shape.Malformed):  # reported by `told`
             if begun.leaves and log.tree and shape.text(begun.facts, "predecessor") == log.id:
                 first, held = _named(begun)
                 if first <= log.size < held:
@@ -27,7 +27,7 @@ def take_in(case: Case, log: Log) -> None:
 
 
 def _named(begun: Entry) -> tuple[int, int]:
-    """From which entry on the leaves are named, and how many entries the log before has."""
+    """Return the first index whose leaf a `log.begun` entry lists, and the previous log's size."""
     held, (count, rest) = shape.number(begun.facts, "held_size"), divmod(len(begun.leaves), HASH)
     if rest or count > held or (count and held > MOST_LEAVES):
         raise shape.Malformed(LEAVES)
@@ -35,7 +35,7 @@ def _named(begun: Entry) -> tuple[int, int]:
 
 
 def told(case: Case, begun: Entry) -> Iterator[ReportLine]:
-    """Which entries of the log before no head of its own covers. Told under `consistency`."""
+    """Report the previous log's unsigned entries, given its successor's `log.begun`. Runs under `consistency`."""
     if "held_size" not in shape.mapping(begun.facts):
         return
     name, (first, held) = shape.text(begun.facts, "predecessor"), _named(begun)

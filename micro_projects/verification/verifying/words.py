@@ -1,4 +1,4 @@
-"""What the verifier says, in Chinese and English, in a table of its own: it must run without our catalogues."""
+"""The verifier's Chinese and English messages. It has its own table because it runs without the catalogues."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.verification.verifying.succession_words import REACH, SUCCES
 LANGUAGES = ("zh", "en")
 
 WORDS: Mapping[str, tuple[str, str]] = {
-    # what cannot be read at all
+    # unreadable input
     "bomb": ("解压后大得不合常理，不予读取", "unpacks to far more than it says or may"),
     "cannot_open": ("打不开", "cannot be opened"),
     "encrypted": ("加了密，读不了", "is encrypted"),
@@ -55,7 +55,7 @@ WORDS: Mapping[str, tuple[str, str]] = {
         "not a checkpoint: give a note's file, SIZE:ROOTHEX, or a sheet's whole address",
     ),
     "unexpected": ("检查中断（%(kind)s），不能算通过", "the check broke off (%(kind)s); nothing is passed"),
-    # addresses
+    # URLs
     "no_answer": ("没有应答（%(kind)s）", "no answer (%(kind)s)"),
     "no_httpx": (
         "读取网址需要安装 httpx；也可以下载证据包后检查",
@@ -306,7 +306,7 @@ FRAME: Mapping[str, tuple[str, str]] = {
 
 
 def chosen(asked: str | None) -> str:
-    """The language asked for, else the environment's: English where that says so, else Chinese."""
+    """Return the language `asked` if supported; otherwise `en` for an English locale and `zh` for any other."""
     if asked in LANGUAGES:
         return asked
     names = ("LC_ALL", "LC_MESSAGES", "LANG")
@@ -317,12 +317,12 @@ def chosen(asked: str | None) -> str:
 def say(
     table: Mapping[str, tuple[str, str]], code: str, language: str, facts: Mapping[str, str | int]
 ) -> str:
-    """The sentence `code` of a table, filled."""
+    """Return the message `code` from `table` in `language`, filled with terminal-safe `facts`."""
     shown = {name: printable(value) if isinstance(value, str) else value for name, value in facts.items()}
     return table[code][LANGUAGES.index(language)] % shown
 
 
 def printable(text: str, most: int = 200) -> str:
-    """`text` on one line without anything a terminal would obey."""
+    """Return `text` cut to `most` characters, with newlines and terminal control characters escaped."""
     short = text if len(text) <= most else text[:most] + "…"
     return "".join(c if c.isprintable() else f"\\u{ord(c):04x}" for c in short)

@@ -1,1 +1,5 @@
-"""A witness (见证人): somebody outside the operator who remembers the log's head, and signs only what extends it."""
+"""A standalone witness (见证人): an independent party that cosigns only checkpoints extending the last it saw.
+
+Start with `command.py`. `watching.py` polls a log, `answering.py` serves requests from logs, and `accepting.py` has
+the rule they share.
+"""

@@ -1,6 +1,6 @@
-"""What a witness signs: a head that a known key signed and that extends the one it remembers. Nothing else, ever.
+"""The witness's rule: cosign only a checkpoint that a trusted key signed and that extends the last one seen.
 
-Source: C2SP tlog-witness and tlog-cosignature.
+See C2SP tlog-witness and tlog-cosignature.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from micro_projects.verification.witnessing.memory import Log, Memory
 
 
 class NotSigned(Exception):  # noqa: N818 - an answer, not an error
-    """Why a head was not signed. `code` is a key of `words.WHY`; an alarm is kept as evidence."""
+    """The witness refused to cosign. `code` is a key of `words.WHY`; for an alarm, evidence has been saved."""
 
     def __init__(self, code: str, detail: str = "") -> None:
         super().__init__(code, detail)
@@ -21,12 +21,15 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
 
     @property
     def is_alarm(self) -> bool:
-        """Whether the log contradicts itself: both heads were kept, and somebody has to look."""
+        """Return whether the log contradicted itself, in which case both checkpoints were saved for investigation."""
         return self.code in ("fork", "shrunk", "inconsistent")
 
 
 def opened(raw: str, log: Log) -> tuple[Checkpoint, str, note.Note]:
-    """The head of a note that one of the log's known keys signed, and the text that was signed."""
+    """Verify a signed note against the log's trusted keys; return its checkpoint, signed text and parsed note.
+
+    Raises `NotSigned` if no trusted key signed it or its origin differs.
+    """
     try:
         read = note.open_note(raw, log.keys)
         head = checkpoint.parse(read.text)
@@ -38,10 +41,10 @@ def opened(raw: str, log: Log) -> tuple[Checkpoint, str, note.Note]:
 
 
 def accept(memory: Memory, log: Log, raw: str, proof: Sequence[bytes], seconds: int) -> str:
-    """Check a head against the last one, remember it on the disk, and only then cosign it: the line.
+    """Check that a checkpoint extends the last one, save it to disk and return its cosignature line.
 
-    `proof` shows that it extends the remembered head (RFC 9162 §2.1.4); none is needed for the same size
-    or the first. `seconds` is the time since 1970 that the cosignature says.
+    `proof` is the consistency proof (RFC 9162 §2.1.4), not needed for the first checkpoint or an equal size.
+    `seconds` is the Unix time to sign. Raises `NotSigned` if the check fails.
     """
     head, text, _read = opened(raw, log)
     last = log.last

@@ -1,6 +1,6 @@
-"""A witness that logs come to (C2SP tlog-witness): ``POST /add-checkpoint``, answered with a cosignature.
+"""A C2SP tlog-witness server, which responds to `POST /add-checkpoint` with a cosignature.
 
-The request's body: ``old N``, the consistency proof as base64 lines, an empty line, the signed note.
+The request body is `old N`, the consistency proof as base64 lines, an empty line and the signed note.
 """
 
 from __future__ import annotations
@@ -15,14 +15,14 @@ from micro_projects.verification.witnessing.memory import Memory
 
 MOST_BYTES = note.MOST_BYTES + 64 * 64
 MOST_NODES = 63
-"""As the specification says."""
+"""The maximum proof length, from the specification."""
 SIZE = "text/x.tlog.size"
 PLAIN = "text/plain; charset=utf-8"
 STATUS = {"unsigned": 403, "origin": 404, "shrunk": 409, "fork": 422, "inconsistent": 422}
 
 
 class Answer(NamedTuple):
-    """Status, media type, body."""
+    """An HTTP response's status, media type and body."""
 
     status: int
     media: str
@@ -30,7 +30,7 @@ class Answer(NamedTuple):
 
 
 class Asked(NamedTuple):
-    """A request taken apart."""
+    """A parsed request: the old size, the consistency proof and the signed note."""
 
     old: int
     proof: list[bytes]
@@ -38,7 +38,7 @@ class Asked(NamedTuple):
 
 
 def parse(body: bytes) -> Asked:
-    """Take a request apart; BadNote when it is not of the form."""
+    """Parse an `add-checkpoint` request body. Raises `BadNote` if it is malformed."""
     try:
         whole = body.decode()
     except UnicodeDecodeError:
@@ -54,7 +54,7 @@ def parse(body: bytes) -> Asked:
 
 
 def answer(memory: Memory, body: bytes, seconds: Callable[[], int]) -> Answer:
-    """The answer to one request. Only logs that this witness knows already are answered: others get 404."""
+    """Handle an `add-checkpoint` body and return the response: a cosignature or an error. Unknown logs get 404."""
     try:
         asked = parse(body)
         origin = checkpoint.parse(note.split(asked.raw)[0]).origin
@@ -79,13 +79,13 @@ def answer(memory: Memory, body: bytes, seconds: Callable[[], int]) -> Answer:
 
 
 def server(memory: Memory, port: int, seconds: Callable[[], int]) -> ThreadingHTTPServer:
-    """A server on 127.0.0.1, for a proxy in front of it; ``serve_forever`` runs it."""
+    """Return a witness HTTP server bound to 127.0.0.1, for use behind a proxy. Call `serve_forever` to run it."""
 
     class Handler(BaseHTTPRequestHandler):
         timeout = 20
 
         def do_POST(self) -> None:
-            """The one address there is."""
+            """Handle `POST /add-checkpoint`, rejecting other paths and oversized bodies."""
             length = self.headers.get("Content-Length", "")
             if self.path != "/add-checkpoint":
                 self._say(Answer(404, PLAIN, "there is only /add-checkpoint\n"))
@@ -103,6 +103,6 @@ def server(memory: Memory, port: int, seconds: Callable[[], int]) -> ThreadingHT
             self.wfile.write(body)
 
         def log_message(self, format: str, *args: object) -> None:
-            """Quiet: what was signed is in the folder."""
+            """Suppress the access log; the state folder records what was signed."""
 
     return ThreadingHTTPServer(("127.0.0.1", port), Handler)

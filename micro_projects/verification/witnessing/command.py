@@ -1,4 +1,4 @@
-"""``micro-projects witness``: for somebody outside the operator; needs neither database nor settings."""
+"""The `micro-projects witness` command for independent witnesses. It needs no database or settings."""
 
 from __future__ import annotations
 
@@ -45,7 +45,10 @@ def witness(
     port: int | None,
     lang: str | None,
 ) -> None:
-    """Remember a log's head, check that each later one extends it, and cosign with the time (见证)."""
+    """Act as a witness (见证人) for the public log at URL.
+
+    Check that its checkpoint extends the last one seen, then cosign it with the current time.
+    """
     said = lang or ("zh" if os.environ.get("LANG", "").startswith("zh") else "en")
     if (url is None) == (port is None):
         raise click.UsageError("give the address of a log, or --serve PORT")
@@ -69,7 +72,7 @@ def witness(
 
 
 def _look(memory: Memory, url: str, key: str, only_print: bool, lang: str) -> int:
-    """One look. 0 signed, 1 refused (an alarm, or a log that does not take it), 2 unreachable or unreadable."""
+    """Check and cosign the log once; return the exit status: 0 signed, 1 refused, 2 unreachable or unreadable."""
     try:
         seen = look(memory, url, _seconds, key=key)
         for fingerprint in seen.trusted:

@@ -1,6 +1,6 @@
-"""A witness's folder: its key, and of each log the keys it trusts and the last head it signed. All fsynced.
+"""A witness's state folder: its key, and each log's trusted keys and last checkpoint. All writes are synced.
 
-Losing it is losing what was witnessed: a witness that starts anew can only say *from now on*.
+If it is lost, the witness can vouch for a log only from then on.
 """
 
 from __future__ import annotations
@@ -24,18 +24,18 @@ PRIVATE = "witness.key"
 
 @dataclass(slots=True)
 class Log:
-    """What is known of one log."""
+    """The witness's stored state for one log."""
 
     origin: str
     keys: list[note.Verifier]
     last: Checkpoint | None
     folder: Path
     since: int = 0
-    """A key disclosed before this entry is trusted already, or has ended; 0: not known."""
+    """Keys announced before this index are already trusted or retired; 0 if unknown."""
 
 
 class Memory:
-    """The folder, made with a new key when it is not there. `name` is what the key is called: a host, say."""
+    """A witness's state folder, created with a new key if needed. `name` names that key, typically after the host."""
 
     def __init__(self, folder: Path, name: str) -> None:
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -49,18 +49,20 @@ class Memory:
 
     @property
     def line(self) -> str:
-        """The key line to give to the operators of the logs witnessed."""
+        """Return the witness's public key line, to give to log operators."""
         return cosignature.Verifier(self.name, note.public_of(self.private)).line
 
     @contextmanager
     def alone(self) -> Iterator[None]:
-        """One at a time, over all processes: two heads must never be compared with the same last one."""
+        """Hold an exclusive cross-process lock, so that two checkpoints are never compared with the same previous
+        one.
+        """
         with (self.folder / "lock").open("a", encoding="utf-8") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             yield
 
     def log(self, origin: str) -> Log | None:
-        """What is known of the log of that origin; None: nothing yet."""
+        """Return the stored state for the log with this origin, or None if it is unknown."""
         folder = self._folder(origin)
         if not (folder / "keys").exists():
             return None
@@ -71,7 +73,7 @@ class Memory:
         return Log(origin, keys, last, folder, int(since.read_bytes()) if since.exists() else 0)
 
     def begin(self, keys: Sequence[note.Verifier], origin: str) -> Log:
-        """Trust these keys for a log from now on."""
+        """Start tracking the log `origin`, trusting `keys`, and return its state."""
         folder = self._folder(origin)
         folder.mkdir(parents=True, exist_ok=True)
         _write(folder / "origin", origin + "\n")
@@ -81,7 +83,7 @@ class Memory:
     def learn(
         self, log: Log, read: note.Note, told: Sequence[note.Verifier], shown: Sequence[Any] = ()
     ) -> None:
-        """Trust those of `told` that signed a head, where the handovers `shown` lead to them from a trusted key."""
+        """Trust those keys in `told` that signed the note `read` and that the rotation proofs `shown` vouch for."""
         proved = handovers.follow(log.keys, shown, log.since)
         by = {(one.name, one.key_hash): one.signature for one in read.signatures}
         new = [
@@ -94,28 +96,30 @@ class Memory:
             self.knows_keys(log, 1 + max(proved[key] for key in new))
 
     def knows_keys(self, log: Log, size: int) -> None:
-        """No key that the log's first `size` entries disclose is learnt from now on."""
+        """Record that keys announced in the log's first `size` entries must not be newly trusted."""
         log.since = size
         _write(log.folder / "since", str(size))
 
     def retire(self, log: Log, read: note.Note) -> None:
-        """Once an accepted head lacks the oldest key, only those that signed it are trusted."""
+        """If the oldest trusted key did not sign the accepted note `read`, trust only the keys that did."""
         if log.keys[0] not in read.keys:
             _trust(log, [key for key in log.keys if key in read.keys])
 
     def stays(self, address: str, origin: str) -> bool:
-        """Whether the log at an address is called what it was at the first look there, which is remembered."""
+        """Return whether the log at `address` still has the origin first seen there, recording it on the first
+        call.
+        """
         kept = self.folder / f"address-{sha256(address.encode()).hexdigest()[:16]}"
         if not kept.exists():
             _write(kept, origin)
         return kept.read_text(encoding="utf-8") == origin
 
     def remember(self, log: Log, raw: str) -> None:
-        """The head, on the disk before anything is signed."""
+        """Save a log's latest checkpoint to disk. This must happen before it is cosigned."""
         _write(log.folder / "checkpoint", raw)
 
     def keep_evidence(self, log: Log, why: str, raw: str, proof: Sequence[bytes]) -> Path:
-        """Both heads that contradict each other, each with its signature: what convicts an operator."""
+        """Save two contradictory signed checkpoints and the proof offered as evidence; return their folder."""
         folder = log.folder / f"{why}-{sha256(raw.encode()).hexdigest()[:16]}"
         folder.mkdir(exist_ok=True)
         _write(folder / "remembered", (log.folder / "checkpoint").read_text(encoding="utf-8"))

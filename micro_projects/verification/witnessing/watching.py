@@ -1,4 +1,4 @@
-"""Going to a log and looking: fetch its head and the proof, accept, leave the cosignature there."""
+"""Witness a log by polling: fetch its checkpoint and proof, cosign it and submit the cosignature."""
 
 from __future__ import annotations
 
@@ -20,34 +20,34 @@ from micro_projects.verification.witnessing.memory import Log, Memory
 MOST_BYTES = 1 << 20
 MOST_NODES = 128
 LONGEST = 60.0
-"""Seconds for one answer: a log that sends a byte now and then keeps no witness from others."""
+"""The maximum seconds per response, so that a slow log cannot stall the witness."""
 
 
 @dataclass(slots=True)
 class Seen:
-    """What came of one look."""
+    """The result of witnessing a log once."""
 
     log: str
     size: int
     line: str
-    """The cosignature, with its newline."""
+    """The cosignature line, including its newline."""
     trusted: list[str] = field(default_factory=list)
-    """Fingerprints of the keys trusted from this look on; empty when the log was known."""
+    """The fingerprints of keys trusted on first use; empty if the log was already known."""
 
 
 class Fetcher:
-    """Reads one host, bounded in size and time, without following it elsewhere."""
+    """An HTTP client for one host, with size and time limits and no redirects."""
 
     def __init__(self, address: str, client: httpx.Client | None = None) -> None:
         self.address = address.rstrip("/")
         self.client = client or httpx.Client(timeout=20, follow_redirects=False)
 
     def get(self, path: str) -> bytes:
-        """What is there; NotSigned when it cannot be read."""
+        """GET `path` and return the body. Raises `NotSigned` if the request fails."""
         return self._read("GET", path, None)
 
     def post(self, path: str, body: bytes) -> bytes:
-        """What it answers."""
+        """POST `body` to `path` and return the response body. Raises `NotSigned` if the request fails."""
         return self._read("POST", path, body)
 
     def _read(self, method: str, path: str, body: bytes | None) -> bytes:
@@ -74,7 +74,10 @@ class Fetcher:
 
 
 def place_of(address: str) -> tuple[str, str]:
-    """Host part and log of an address: ``…/log/QH`` names one log; anything else means the current one."""
+    """Split a URL into (base URL, log code).
+
+    The code is empty, meaning the current log, unless it is `/log/<code>`.
+    """
     parts = urlsplit(address)
     base = f"{parts.scheme}://{parts.netloc}"
     path = [part for part in parts.path.split("/") if part]
@@ -91,10 +94,10 @@ def look(
     key: str = "",
     client: httpx.Client | None = None,
 ) -> Seen:
-    """One look at the log of `address`: its head checked against the last one, remembered, cosigned.
+    """Fetch the checkpoint of the log at `address`, check it against the last one, save it and cosign it.
 
-    `key` is the key line to trust at the first look (from a printed sheet, say); without it the log's own
-    word is taken, once. The line is not sent anywhere: `leave` does.
+    `key` is the key line to trust on first use; without it the log's own keys are trusted once. The cosignature is
+    returned, not submitted (see `leave`). Raises `NotSigned` on any failure.
     """
     base, code = place_of(address)
     fetcher = Fetcher(base, client)
@@ -110,8 +113,9 @@ def look(
         told = [*keys, *handovers.follow(keys, shown, log.since if log else 0)]
         head, _text_signed, read = opened(raw, Log(origin, told, None, memory.folder))
         if not origin.endswith(f"/log/{code}") or not memory.stays(f"{base}/log/{code}", origin):
-            raise NotSigned("origin", origin)  # under a new name, a second history would pass for a first
-        # of those that the log lists, only the ones that signed: anybody can list another
+            # under a new origin, a second history would look like a new log
+            raise NotSigned("origin", origin)
+        # Trust only the listed keys that signed, since anyone can list extra ones.
         log = log or memory.begin([one for one in keys if key or one in read.keys], origin)
         proof = _proof(fetcher, code, log, head.size)
         line = accept(memory, replace(log, keys=told), raw, proof, seconds())
@@ -124,7 +128,7 @@ def look(
 
 
 def leave(seen: Seen, address: str, client: httpx.Client | None = None) -> None:
-    """Leave the cosignature with the log; NotSigned("not_taken") when it does not know this witness."""
+    """Submit the cosignature to the log. Raises `NotSigned("not_taken")` if the log does not accept it."""
     base, _code = place_of(address)
     try:
         where = f"/log/{seen.log}/cosignatures?size={seen.size}"
@@ -151,7 +155,7 @@ def _keys(fetcher: Fetcher, code: str, given: str) -> list[note.Verifier]:
 
 
 def _has_strangers(raw: str, keys: list[note.Verifier]) -> bool:
-    """Whether a note has a line in the log's name that is of none of `keys`."""
+    """Return whether a note has a signature in the log's name from a key that is not in `keys`."""
     with suppress(note.BadNote):
         signing = {one.key_hash for one in note.split(raw)[1] if raw.startswith(f"{one.name}\n")}
         return bool(signing - {one.key_hash for one in keys})
@@ -159,7 +163,7 @@ def _has_strangers(raw: str, keys: list[note.Verifier]) -> bool:
 
 
 def _handovers(fetcher: Fetcher, code: str) -> list[Any]:
-    """Without them no key is learnt."""
+    """Fetch the log's key rotation proofs; return an empty list on failure, so that no new key is trusted."""
     with suppress(NotSigned):
         return handovers.listed(fetcher.get(f"/log/{code}/handovers"))
     return []

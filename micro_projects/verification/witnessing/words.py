@@ -1,4 +1,4 @@
-"""What the witness says, in both languages: it runs where our catalogues are not."""
+"""The witness's Chinese and English messages. It runs without the translation catalogues."""
 
 from __future__ import annotations
 
@@ -39,6 +39,6 @@ SERVING = ("在%s等日志来请求签名（add-checkpoint）。", "waiting at %
 
 
 def say(words: tuple[str, str], lang: str, *facts: object) -> str:
-    """The line in `lang` (``zh`` or ``en``)."""
+    """Return the (Chinese, English) message pair `words` in `lang`, filled with `facts`."""
     text = words[0] if lang == "zh" else words[1]
     return text % facts if facts else text

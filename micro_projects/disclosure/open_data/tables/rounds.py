@@ -1,11 +1,11 @@
-"""The files of a counted round, byte for byte as they were disclosed with its result (D3): never before."""
+"""A counted round's files, exactly as published with its result (D3) and never earlier."""
 
 from __future__ import annotations
 
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 
 ENDINGS = {"pb": "records.pb", "csv": "records.csv", "json": "result.json", "round.json": "round.json"}
-"""How the part of the disclosure is called that a file is."""
+"""The log entry part behind each file extension."""
 
 
 def _found(data: Dataset) -> dict[str, bytes]:
@@ -21,10 +21,10 @@ def _found(data: Dataset) -> dict[str, bytes]:
 
 
 def names(data: Dataset) -> list[str]:
-    """``rounds/FT-LH-2025-R1.pb`` and the others there are."""
+    """Return the names of the published round files, such as `rounds/FT-LH-2025-R1.pb`."""
     return list(_found(data))
 
 
 def file(data: Dataset, name: str) -> bytes | None:
-    """One of them."""
+    """Return the content of the published round file `name`, or None."""
     return _found(data).get(name)

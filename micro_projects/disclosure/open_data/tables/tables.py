@@ -1,4 +1,4 @@
-"""The tables of a cycle as rows, and each as CSV and JSON. What a column means stands in the dictionary."""
+"""Write a cycle's open data tables as CSV and JSON. The data dictionary defines the columns."""
 
 from __future__ import annotations
 
@@ -38,13 +38,13 @@ ROWS: dict[str, Callable[[Dataset], Iterable[Row]]] = {
 }
 assert list(ROWS) == list(TABLES), "the same tables as in dictionary.toml, in the same order"
 BOM = "\ufeff"
-"""Excel takes a CSV for the machine's own encoding without it, and shows Chinese as rubbish."""
+"""Without a byte order mark, Excel assumes the system encoding and garbles Chinese."""
 MADE_BY_US = ("integer", "percent", "money", "day", "instant", "boolean")
-"""Types nobody typed: a minus before an amount stays a minus."""
+"""Column types that never hold user text and need no escaping, so negative amounts keep their minus sign."""
 
 
 def rows(data: Dataset, name: str) -> Iterator[Row]:
-    """The rows of one table, each with every column of the dictionary and no other."""
+    """Yield the rows of the table `name`, each with exactly the dictionary's columns."""
     table = TABLES[name]
     for row in ROWS[name](data):
         assert row.keys() <= set(table.names), f"{name}: {row.keys() - set(table.names)}"
@@ -56,14 +56,14 @@ def _value(value: Any) -> Any:
 
 
 def headings(columns: Iterable[Column], in_words: bool) -> list[str]:
-    """The first line of a CSV."""
+    """Return a CSV header row. With `in_words`, each column name is preceded by its Chinese heading."""
     return [f"{column.heading} {column.name}" if in_words else column.name for column in columns]
 
 
 def as_csv(table: Table, found: Iterable[Row], *, in_words: bool = False) -> bytes:
-    """RFC 4180 with a byte order mark; formulas and long numbers marked (`cells`); empty: no value.
+    """Return rows as RFC 4180 CSV with a byte order mark and formula escaping. Missing values are empty cells.
 
-    `in_words`: the Chinese heading stands before each column's name, for people with a spreadsheet.
+    `in_words` puts the Chinese heading before each column name, for spreadsheet users.
     """
     out = io.StringIO(newline="")
     writer = csv.writer(out, lineterminator="\r\n")
@@ -74,7 +74,7 @@ def as_csv(table: Table, found: Iterable[Row], *, in_words: bool = False) -> byt
 
 
 def cells(table: Table, row: Row) -> list[str]:
-    """A row as it is written into a CSV."""
+    """Return a row's values as escaped CSV cells, in column order."""
     return [_cell(column, row[column.name]) for column in table.columns]
 
 
@@ -87,17 +87,17 @@ def _cell(column: Column, value: Any) -> str:
 
 
 def table_csv(data: Dataset, name: str) -> bytes:
-    """One table as CSV."""
+    """Return the table `name` as CSV."""
     return as_csv(TABLES[name], rows(data, name))
 
 
 def table_in_words(data: Dataset, name: str) -> bytes:
-    """The same with Chinese headings."""
+    """Return the table `name` as CSV with Chinese headings."""
     return as_csv(TABLES[name], rows(data, name), in_words=True)
 
 
 def table_json(data: Dataset, name: str) -> bytes:
-    """One table as JSON, with its licence, its time and where its columns are explained."""
+    """Return the table `name` as JSON, with its licence, timestamp and dictionary URL."""
     return as_json(
         {
             "table": name,
@@ -112,7 +112,7 @@ def table_json(data: Dataset, name: str) -> bytes:
 
 
 def as_json(value: dict[str, Any]) -> bytes:
-    """UTF-8, keys in the order they were put; a line for each key, and for each element of a list: easy to compare."""
+    """Serialise a dict as UTF-8 JSON with one line per top-level key and list element, so that it diffs well."""
     lines = (
         f"{_dumped(name)}: {_lines(one) if isinstance(one, list) else _dumped(one)}"
         for name, one in value.items()

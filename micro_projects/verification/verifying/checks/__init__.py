@@ -1,1 +1,4 @@
-"""One module per check of docs/evidence.md; `CHECKS` lists those that look at the whole record, in order."""
+"""The verifier's checks, one per module (docs/reference/evidence-bundle.md).
+
+Each yields report lines. Start with `examining.CHECKS`, which lists them in order, and `each.py`.
+"""

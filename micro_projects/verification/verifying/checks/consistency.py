@@ -1,7 +1,7 @@
-"""`consistency`: each log extends the checkpoint known from elsewhere; a replayed older log and a fork do not.
+"""The `consistency` check: each log must extend independently known checkpoints, which detects replays and forks.
 
-The key that came with a record proves nothing by itself: whoever made the record could have made the key. Where
-nothing from elsewhere names it (a sheet, a signed note, a witness), that is said.
+A key supplied with the data proves nothing, since a forger could have made it. It is reported as unproven unless a
+printed notice, signed note or witness confirms it.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ OTHER_KEY = ("known_other_key", "sheet_key", "no_keys_read", "no_handover")
 
 
 def consistency(case: Case) -> Iterator[ReportLine]:
-    """Hold every known checkpoint against the log it is of, and each log against the one it goes on from."""
+    """Check each log against the known checkpoints and its predecessor, and report unproven keys."""
     begun: list[tuple[str, str]] = []
 
     def look(entry: Entry) -> Iterator[ReportLine]:
@@ -36,7 +36,8 @@ def consistency(case: Case) -> Iterator[ReportLine]:
 
     yield from check_each_entry(case, look, "log.begun")
     for name in () if case.record.files is None else case.record.unsigned:
-        if not case.logs[name].size:  # a bundle has such a log only for the entries that the next one names
+        # a bundle includes an unsigned log only if its successor lists its entries
+        if not case.logs[name].size:
             yield fault(case.record.where(name, "checkpoint"), "missing")
     if not case.known:
         yield report_unchecked(case.record.name, "nothing_known")
@@ -46,13 +47,11 @@ def consistency(case: Case) -> Iterator[ReportLine]:
         if not meant:
             name = known.log or known.origin
             succeeded = {name} & {log for one in begun for log in one}
-            say = (
-                report_unchecked if succeeded else fault
-            )  # a log that was succeeded need not be in the record
+            say = report_unchecked if succeeded else fault  # a log that has a successor may be absent
             yield say(case.record.name, "known_log_missing", log=name)
             continue
         tried = [(log, list(_of(case, log, known))) for log in meant]
-        # a bare size and root does not say of which log: one that extends it is enough
+        # A bare size and root does not name a log, so one matching log is enough.
         log, lines = min(tried, key=lambda one: sum(isinstance(line, Fault) for line in one[1]))
         yield from lines
         if _proves_key(known, lines):
@@ -64,7 +63,10 @@ def consistency(case: Case) -> Iterator[ReportLine]:
 
 
 def _proves_key(known: Known, lines: Sequence[ReportLine]) -> bool:
-    """A sheet or a signed note names the key; a bare size and root says nothing of who signed what came later."""
+    """Return whether `known` authenticates the log's key, given the results of comparing them.
+
+    Only a printed notice or signed note can; a bare size and root does not identify the signer.
+    """
     if not known.fingerprint and not known.note:
         return False
     return not any(
@@ -73,13 +75,13 @@ def _proves_key(known: Known, lines: Sequence[ReportLine]) -> bool:
 
 
 def _fingerprint(key: bytes) -> str:
-    """As sheets print it: four groups of eight."""
+    """Return a key's fingerprint as printed on notices: four groups of eight hex digits."""
     digits = sha256(key).hexdigest()
     return " ".join(digits[n : n + 8] for n in range(0, 32, 8))
 
 
 def _goes_on(case: Case, entry: Entry) -> Iterator[ReportLine]:
-    """A log begun after a loss names the last signed root of the one before: if that one is here, it has it."""
+    """Check that a `log.begun` entry cites its predecessor's last signed root, if that log is available."""
     name, size = shape.text(entry.facts, "predecessor"), shape.number(entry.facts, "signed_size")
     before = case.logs.get(name)
     if entry.index or (before and case.place(entry)[0] != list(case.logs).index(name) + 1):
@@ -103,7 +105,7 @@ def _meant(case: Case, known: Known) -> list[Log]:
     logs = case.logs.values()
     if known.log:
         return [log for log in logs if log.id == known.log]
-    if known.origin:  # by its id: a log does not escape a note by having no head, or one of another name
+    if known.origin:  # match by id, so that a missing or renamed checkpoint cannot evade the comparison
         return [log for log in logs if known.origin.endswith(f"/log/{log.id}")]
     return list(logs)
 
@@ -145,14 +147,14 @@ def _signed(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
 def _by_key(
     case: Case, log: Log, size: int, is_known: Callable[[bytes], bool], other: Fault
 ) -> Iterator[ReportLine]:
-    """The key known to have signed at `size` signed the head, or handed over since to one that did; else `other`."""
+    """Yield the fault `other` unless the key known at `size`, or a proven successor, signed the log's checkpoint."""
     from micro_projects.verification.verifying import handovers  # needs cryptography
 
     if any(is_known(key) for key in log.keys):
         return
     try:
         shown = handovers.listed(case.record.handovers(log.id))
-    except Broken:  # earlier versions give none
+    except Broken:  # earlier releases provide no rotation proofs
         yield report_unchecked(other.where, "no_handover") if case.rotated(log) else other
         return
     first = [key for key in handovers.named(shown) if is_known(key.public)]
@@ -161,7 +163,7 @@ def _by_key(
 
 
 def _on_paper(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
-    """What a sheet says besides: the entry's content and the log's key."""
+    """Check the content hash and key fingerprint from a printed notice against the log."""
     if known.index is not None:
         found = log.contents.get(known.index)
         where = case.record.where(log.id, f"disclosures/{known.index}.json")

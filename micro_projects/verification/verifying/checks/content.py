@@ -1,6 +1,6 @@
-"""`content`: a disclosure's manifest hashes to its entry's content, each part to its line of the manifest.
+"""The `content` check: an entry's manifest must match its content hash, and each part its manifest line.
 
-A part that is withheld needs a `redaction` entry that names it; nothing else excuses its absence.
+A missing part is acceptable only if a `redaction` entry names it.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ AS_TEXT = {"text/plain", "application/json"}
 def content(
     record: Record, log: Log, entry: Entry, told: dict[str, Any]
 ) -> Generator[ReportLine, None, None]:
-    """Check the manifest and every part; facts that are what was hashed go to `entry`."""
+    """Check an entry's manifest and parts in its JSON form `told`, storing the verified facts on `entry`."""
     raw = shape.text(told, "manifest").encode("utf-8")
     if sha256(raw).digest() != log.contents[entry.index]:
         yield fault(entry.where, "other_content")
@@ -58,7 +58,7 @@ def content(
 def _part(
     record: Record, log: Log, entry: Entry, line: dict[str, Any], part: dict[str, Any]
 ) -> Generator[ReportLine, None, bytes | None]:
-    """The part's bytes when they are what the manifest's line says."""
+    """Check one part against its manifest line; return its bytes, or yield a fault and return None."""
     name, media = shape.text(line, "name"), shape.text(line, "media")
     if shape.text(part, "media") != media:
         yield fault(entry.where, "part_media", part=name)
@@ -96,14 +96,14 @@ def _keep(entry: Entry, name: str, body: bytes) -> None:
 
 
 def withheld(case: Case) -> Iterator[ReportLine]:
-    """Every part that is not shown has a redaction in force. Told under `content`, once all was read."""
+    """Check that a redaction in force covers every missing part. Runs under `content` after all entries are read."""
     in_force: dict[str, set[tuple[str, int, str]]] = {}
 
     def look(entry: Entry) -> Iterator[ReportLine]:
         if entry.kind == "redaction":
             yield from _redaction(entry, in_force)
         elif entry.kind == "redaction.appeal_decided" and shape.flag(entry.facts, "upheld"):
-            in_force.pop(shape.text(entry.facts, "redaction"), None)  # public again
+            in_force.pop(shape.text(entry.facts, "redaction"), None)  # restored on appeal
 
     yield from check_each_entry(case, look, "redaction", "redaction.")
     named = set().union(*in_force.values())
@@ -116,7 +116,7 @@ def withheld(case: Case) -> Iterator[ReportLine]:
 
 
 def _redaction(entry: Entry, in_force: dict[str, set[tuple[str, int, str]]]) -> Iterator[ReportLine]:
-    """Which parts it names, on what ground, by which two offices."""
+    """Check a redaction entry's ground, two authorities and target, and add its parts to `in_force`."""
     facts = entry.facts
     log, index = shape.text(facts, "log"), shape.number(facts, "index")
     shape.text(facts, "ground")

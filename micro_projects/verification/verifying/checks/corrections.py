@@ -1,4 +1,4 @@
-"""`corrections`: what supersedes something points back, at an entry of the same subject."""
+"""The `corrections` check: a correction must point to an earlier entry about the same subject."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from micro_projects.verification.verifying.case import Case
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 _AGAIN = re.compile(r"\.[2-9]$|\.[1-9][0-9]+$")
-"""The number of a supplementary notice: ``FT-LH-2026-D2.2`` is about the same as ``FT-LH-2026-D2``."""
+"""The sequence suffix of a later notice: `FT-LH-2026-D2.2` has the same subject as `FT-LH-2026-D2`."""
 
 
 def corrections(case: Case) -> Iterator[ReportLine]:
-    """Check every pointer back."""
+    """Check that each `supersedes` reference points to an earlier entry with the same subject."""
     for log in case.logs.values():
         for index, entry in sorted(log.entries.items()):
             back = entry.supersedes

@@ -1,4 +1,4 @@
-"""`draw`: who takes part in a forum by lot follows from the lot's order, the disclosed cells and the quotas."""
+"""The `draw` check: a forum's participants must follow from the drawn order, published strata and quotas."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.verification.verifying.report import Checked, ReportLine, fa
 
 @dataclass(slots=True)
 class Known:
-    """What was disclosed of one draw, and who was asked and who is gone so far."""
+    """The published inputs of one forum draw, and who has been invited or has dropped out so far."""
 
     cells: dict[str, Cell]
     dimensions: list[str]
@@ -30,7 +30,7 @@ class Known:
 
 
 def draw(case: Case) -> Iterator[ReportLine]:
-    """Draw every forum again, and every replacement."""
+    """Repeat each forum's participant selection and replacements, and report any difference."""
     by_population: dict[str, Known] = {}
     by_forum: dict[str, Known] = {}
 
@@ -49,7 +49,7 @@ def draw(case: Case) -> Iterator[ReportLine]:
 
     def untold(entry: Entry) -> None:
         if entry.kind in ("forum.population", "forum.replaced"):
-            by_forum.pop(entry.code, None)  # who is asked next follows from all who were
+            by_forum.pop(entry.code, None)  # the next invitee depends on all earlier ones
 
     kinds = ("forum.population", "forum.drawn", "forum.replaced", "lot.drawn")
     yield from check_each_entry(case, look, *kinds, untold=untold)
@@ -80,7 +80,9 @@ def _known(entry: Entry) -> Known:
 
 
 def _fair(entry: Entry, known: Known) -> Iterator[ReportLine]:
-    """The cells are those of the lot, quotas its shares, and no cell is so small that it points at somebody."""
+    """Check that a forum's strata match the population, quotas are proportional and no stratum is identifiably
+    small.
+    """
     if hash_of(known.cells).hex() != shape.text(entry.facts, "population"):
         yield fault(entry.where, "population")
     if known.limits != draw_rules.quotas(known.cells, known.dimensions, known.seats):

@@ -1,4 +1,4 @@
-"""Walking over disclosures: one whose facts are not of their form is a fault of its own and stops nothing else."""
+"""Run a check over entries so that one malformed entry is reported without stopping the rest."""
 
 from __future__ import annotations
 
@@ -15,9 +15,10 @@ def check_each_entry(
     *kinds: str,
     untold: Callable[[Entry], None] = lambda _: None,
 ) -> Iterator[ReportLine]:
-    """What `look` says of every disclosure of the kinds whose facts are there.
+    """Yield the report lines from `look` for each entry of these kinds, turning `Malformed` into a fault.
 
-    `untold` hears of the others in their turn: kind and subject are public.
+    Entries without facts are reported as unchecked and passed to `untold`, which can still use their kind and
+    subject.
     """
     for entry in case.of(*kinds):
         if entry.facts is None:

@@ -1,4 +1,4 @@
-"""`evaluation`: who was asked is who the lot drew; what an evaluation came to follows from its own figures (X10)."""
+"""The `evaluation` check: respondents must match the draw, and the verdict must follow from its figures (X10)."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 OF_PACK = {"least_answers": "evaluation_least", "solved_from": "solved"}
-"""What a result says that it was judged by, and that rule's name in the pack."""
+"""The thresholds that a result cites, mapped to their names in the cycle rules."""
 
 
 def evaluation(case: Case) -> Iterator[ReportLine]:
-    """Compare those asked with the lot's order, and judge each result again."""
+    """Check each evaluation's invitees against the drawn order and recompute its result."""
     orders: dict[str, list[str]] = {}
     asked: dict[tuple[str, int], int] = {}
     packs: dict[str, dict[str, int]] = {}
@@ -51,7 +51,7 @@ def evaluation(case: Case) -> Iterator[ReportLine]:
 
 
 def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[ReportLine]:
-    """The first of the order, but for those passed over."""
+    """Check that the invitees are the first in the drawn order, apart from those skipped."""
     if order is None:
         yield report_unchecked(entry.where, "not_prepared")
         return
@@ -86,7 +86,7 @@ def _result(entry: Entry, asked: int | None) -> Iterator[ReportLine]:
 
 
 def _by_pack(entry: Entry, pack: dict[str, int]) -> Iterator[ReportLine]:
-    """The pack of the project's own cycle, which never changes once it is on notice."""
+    """Check that an evaluation used the thresholds in its cycle's rules, which are fixed once published."""
     for key, right in pack.items():
         if (said := shape.number(entry.facts, key)) != right:
             yield fault(entry.where, "other_rule", what=key, said=said, right=right)

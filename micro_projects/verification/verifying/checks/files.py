@@ -1,4 +1,4 @@
-"""`files`: every file is the one the bundle's manifest names, no file more, none less."""
+"""The `files` check: a bundle must contain exactly the files in its manifest, with matching hashes."""
 
 from __future__ import annotations
 
@@ -25,11 +25,11 @@ from micro_projects.verification.verifying.report import (
 MANIFEST = "manifest.json"
 _KEYS = {"files", "logs", "of", "v"}
 _FOLLOWS_KEYS = "micro_projects/verification/verifying/handovers.py"
-"""Every version that gives its verifier this module gives the handovers too."""
+"""Every release whose verifier includes this module also includes rotation proofs in its bundles."""
 
 
 def files(case: Case, progress: Progress) -> Iterator[ReportLine]:
-    """Hash every file; also keep the manifest for the checks after this one."""
+    """Compare each bundle file with the manifest, and store the manifest on `case` for later checks."""
     found = case.record.files
     if found is None:
         yield report_unchecked(case.record.name, "no_file_list")
@@ -54,7 +54,7 @@ def files(case: Case, progress: Progress) -> Iterator[ReportLine]:
 
 
 def _manifest(case: Case, found: Files) -> Generator[ReportLine, None, dict[str, Any]]:
-    """Read the manifest; what it names, by path. Without one there is nothing to go by: Unreadable."""
+    """Validate and store the bundle manifest; return its hashes by path. Raises `Unreadable` if it is unusable."""
     try:
         raw = found.read(MANIFEST, MOST_MANIFEST)
         told = shape.mapping(shape.load(raw))
@@ -86,7 +86,7 @@ def _is_canonical(raw: bytes) -> bool:
 
 
 def complete(case: Case) -> Iterator[ReportLine]:
-    """What its entries call for is there, whatever the manifest names: anybody can write one. Told under `files`."""
+    """Check that the proofs that the entries require are present, since anyone can rewrite the manifest."""
     found = case.record.files
     if found is None:
         return
@@ -105,7 +105,7 @@ def complete(case: Case) -> Iterator[ReportLine]:
 
 
 def agreed(case: Case) -> Iterator[ReportLine]:
-    """What the manifest says of the logs and of its subject is what the logs say. Told under `files`."""
+    """Check that the manifest's log sizes, roots and scope agree with the logs. Reported under `files`."""
     if case.manifest is None:
         return
     told: dict[str, Any] = case.manifest["logs"]
@@ -131,11 +131,11 @@ def agreed(case: Case) -> Iterator[ReportLine]:
         )
         yield (fault if listed else report_unchecked)(
             MANIFEST, "manifest_of", of=of
-        )  # D1 names every proposal
+        )  # D1 lists every proposal
 
 
 def _is_of_another(case: Case) -> bool:
-    """Of other proposals and projects a proposal's bundle holds only money and redactions."""
+    """Return whether the bundle has entries about a proposal or project, other than money and redactions."""
     return any(
         subject.startswith(("proposal:", "project:")) and not kind.startswith(("money.", "redaction"))
         for log in case.logs.values()

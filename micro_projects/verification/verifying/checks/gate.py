@@ -1,4 +1,4 @@
-"""`gate`: each gate opened at or after its time, its letter box as stated, with no objection open."""
+"""The `gate` check: no notice hold may be released early or while an objection is open."""
 
 from __future__ import annotations
 
@@ -12,36 +12,35 @@ from micro_projects.verification.verifying.checks.period import in_force
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 HOLDING = {"received", "acknowledged", "rejected", "upheld"}
-"""States of an objection that keep a gate shut: open ones (a rejection may still be appealed), and upheld ones,
-after which the notice carries nothing."""
+"""Objection states that block a release: open ones, including appealable rejections, and upheld ones."""
 PROCEDURE = "procedure"
 MOST_NAMED = 10
-"""Objections named at one gate; one is enough to show that it should not have opened."""
+"""The maximum number of objections reported per release."""
 ENDING = ("objection.settled", "objection.withdrawn", "objection.decided")
-"""Steps after which an objection may hold no more; a decision only at the last level."""
+"""Entry kinds that can end an objection's hold. A decision does so only at the last level."""
 LAST_LEVEL = 2
 
 
 @dataclass(slots=True)
 class _Known:
-    """What was said so far, read in order."""
+    """The state of notices and objections, accumulated in log order."""
 
     last: dict[str, Entry]
-    """Of each objection, the last step of the whole record whose facts are there."""
+    """Each objection's last entry with facts in the entire source."""
     untold: dict[str, list[Entry]] = field(default_factory=dict)
-    """Steps without facts, by the code they are filed under."""
+    """Objection entries without facts, by subject code."""
     ended: dict[Place, list[Place]] = field(default_factory=dict)
-    """Those of them that are taken to have ended an objection, each with all that can have ended the same."""
+    """The entries without facts assumed to have ended an objection, each with that objection's candidate entries."""
     longer: set[str] = field(default_factory=set)
-    """Notices whose last extension is without facts."""
+    """Notices whose latest extension has no facts."""
     boxes: set[str] = field(default_factory=set)
     objections: dict[str, tuple[str, str]] = field(default_factory=dict)
-    """Of each objection: notice and against what, as it last said."""
+    """Each objection's latest (notice, target)."""
     holding: dict[tuple[str, str], dict[str, Entry]] = field(default_factory=dict)
-    """By notice and what they are against, the objections that keep a gate shut, each with its last step."""
+    """The objections blocking a release, each with its latest entry, by (notice, target)."""
 
     def miss(self, step: Entry) -> None:
-        """Take in what kind and subject say of a step without facts."""
+        """Update the state from an entry without facts, using only its kind and subject."""
         if step.kind == "notice.letter_box":
             self.boxes.add(step.code)
         elif step.kind == "notice.extended":
@@ -51,7 +50,10 @@ class _Known:
             self.untold.setdefault(step.code, []).append(step)
 
     def end(self, steps: list[Place], tried: set[Place]) -> bool:
-        """Give an objection one of the steps that can have ended it; who has that one gets another, if there is one."""
+        """Match an objection to one of the candidate ending entries `steps`; return whether that was possible.
+
+        This is an augmenting-path search: an entry already taken is freed if its objection can use another.
+        """
         for step in sorted(steps, key=self.ended.__contains__):
             if step not in tried:
                 tried.add(step)
@@ -61,7 +63,7 @@ class _Known:
         return False
 
     def hear(self, objection: str, notice: str, against: str, state: str, step: Entry) -> None:
-        """Take in what a step of an objection says."""
+        """Record an objection's new state and whether it now blocks a release."""
         before = self.objections.get(objection)
         if before is not None:
             self.holding.get(before, {}).pop(objection, None)
@@ -71,7 +73,7 @@ class _Known:
 
 
 def gate(case: Case) -> Iterator[ReportLine]:
-    """Follow letter boxes and objections up to every release; the periods are those `period` counted."""
+    """Check each release against its due time, letter box check and objections, using the periods from `period`."""
     known = _Known({str(one.facts.get("objection")): one for one in case.of("objection.") if one.facts})
 
     def look(entry: Entry) -> Iterator[ReportLine]:
@@ -90,7 +92,7 @@ def _look(case: Case, entry: Entry, known: _Known) -> Iterator[ReportLine]:
     elif entry.kind == "notice.letter_box":
         known.boxes.add(code)
     elif entry.kind == "notice.extended":
-        known.boxes.discard(code)  # the box is looked into after the last day
+        known.boxes.discard(code)  # the box must be checked again after the new last day
         known.longer.discard(code)
     elif entry.kind == "notice.released":
         yield from _released(case, entry, code, known)
@@ -120,7 +122,10 @@ def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[Re
 
 
 def _still_open(case: Case, known: _Known, holding: dict[str, Entry]) -> list[str]:
-    """The first objections that no step without facts can have ended; those that one can hold no more."""
+    """Return up to `MOST_NAMED` objections that are certainly open.
+
+    Those that an entry without facts could have ended are removed from `holding`.
+    """
     still: list[str] = []
     over: list[str] = []
     for objection, last in holding.items():
@@ -135,7 +140,7 @@ def _still_open(case: Case, known: _Known, holding: dict[str, Entry]) -> list[st
 
 
 def _ending(case: Case, last: Entry, untold: list[Entry]) -> list[Place]:
-    """Steps without facts that can have ended an objection after its last known one."""
+    """Return the positions of the entries without facts that could have ended an objection after its entry `last`."""
     facts = shape.mapping(last.facts)
     level = shape.number(facts, "level") if "level" in facts else LAST_LEVEL
     found = []

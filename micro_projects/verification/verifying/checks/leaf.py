@@ -1,4 +1,4 @@
-"""`leaf`: a disclosure's entry is canonical under the narrow profile, of the known keys, and hashes to its leaf."""
+"""The `leaf` check: an entry must be strict canonical JSON with the expected keys and hash to its leaf."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ KEYS = {"content", "issued_at", "kind", "place", "reason_code", "subject", "supe
 _CONTENT = re.compile(r"sha256:[0-9a-f]{64}", re.ASCII)
 _CODE = re.compile(r"[A-Za-z0-9._-]{1,100}", re.ASCII)
 _SUBJECT = re.compile(r"[a-z_]{1,40}:[A-Za-z0-9._-]{1,100}", re.ASCII)
-"""Codes only: no free text and no names in what can never be removed."""
+"""Only codes are allowed: entries can never be redacted, so they must hold no free text or names."""
 
 
 def entry_of(
     log: Log, index: int, where: str, told: dict[str, Any]
 ) -> Generator[ReportLine, None, Entry | None]:
-    """Check one machine form's entry; it comes back when it is the leaf at `index`."""
+    """Check the entry in the JSON form `told` against the leaf at `index`; return it, or None after a fault."""
     said = told.get("index")
     if told.get("log") != log.id or said != index or isinstance(said, bool):
         yield fault(where, "elsewhere", log=str(told.get("log"))[:64], index=str(said)[:20])

@@ -1,4 +1,4 @@
-"""`ledger`: each posting once and only the ways money may go, no account below zero, sums as stated."""
+"""The `ledger` check: postings must be unique and permitted, with no overdrawn account and correct totals."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.verification.verifying.report import Checked, ReportLine, fa
 
 
 def ledger(case: Case) -> Iterator[ReportLine]:
-    """Add every cycle's postings up again."""
+    """Recompute each cycle's ledger and check its statements, carry-overs, reversals and final accounts."""
     found: dict[str, Ledger] = {}
     yield from ledgers(case, found)
     unseen = Unseen(case)
@@ -82,13 +82,14 @@ def _cycle(case: Case, book: Ledger) -> Iterator[ReportLine]:
 
 
 def _skipped(case: Case, book: Ledger, numbers: list[int], untold: list[Entry]) -> Iterator[ReportLine]:
-    """Where every entry is here, a number is left out only by an act withheld between the postings around it."""
+    """If all entries are available, report gaps in posting numbers that no redacted entry could explain."""
     if not _every_entry(case):
         return
     told, withheld = sorted(book.where), sorted(map(case.place, untold))
     for before, number in pairwise([0, *numbers]):
         at = bisect_left(told, number)
-        if number == before + 1 or at == len(told):  # only a month has it: `_monthly`
+        # no gap, or known only from a monthly statement (see `_monthly`)
+        if number == before + 1 or at == len(told):
             continue
         since = case.place(book.where[told[at - 1]]) if at else (0, -1)
         after = book.where[told[at]]
@@ -97,7 +98,7 @@ def _skipped(case: Case, book: Ledger, numbers: list[int], untold: list[Entry]) 
 
 
 def _every_entry(case: Case) -> bool:
-    """Whether each log is whole, and with each all that the one before it held."""
+    """Return whether the source has every entry of every log, including predecessor logs."""
     for begun in case.of("log.begun"):
         try:
             before = case.logs.get(shape.text(begun.facts, "predecessor"))
@@ -109,7 +110,7 @@ def _every_entry(case: Case) -> bool:
 
 
 def _untold_since(case: Case, book: Ledger, last: int, statement: Entry, untold: list[Entry]) -> bool:
-    """Whether postings may have been withheld after the last one known: no gap in the numbers would tell."""
+    """Return whether redacted postings may lie between posting `last` and a statement, which leaves no visible gap."""
     since, until = case.place(book.where[last]) if last in book.where else (0, -1), case.place(statement)
     return any(
         since < case.place(one) < until
@@ -119,7 +120,7 @@ def _untold_since(case: Case, book: Ledger, last: int, statement: Entry, untold:
 
 
 def _repeats(month: Entry, act: Entry) -> bool:
-    """Whether an act's postings are among those of a month's statement."""
+    """Return whether the entry `act` falls in the period covered by a monthly statement."""
     try:
         return shape.instant(month.facts, "since") <= act.issued_at < shape.instant(month.facts, "until")
     except shape.Malformed:
@@ -133,7 +134,7 @@ def _post(
     if (one.act, one.gives, one.receives) not in FLOWS:
         yield fault(where, "flow", number=one.number, act=one.act[:40])
     if not {one.gives, one.receives} <= ACCOUNTS.keys():
-        return  # no account of anybody's
+        return  # unknown account
     gives, receives = (
         (kind, one.subject if kind in OF_PROJECT else "") for kind in (one.gives, one.receives)
     )
@@ -147,7 +148,7 @@ def _post(
 
 
 def _monthly(case: Case, book: Ledger, unseen: Unseen) -> Iterator[ReportLine]:
-    """What a month repeats is what was disclosed with the act."""
+    """Check that the postings in monthly statements match those published individually."""
     for number, one in sorted(book.monthly.items()):
         first = book.postings.get(number)
         if first is not None and first != one:
@@ -157,7 +158,7 @@ def _monthly(case: Case, book: Ledger, unseen: Unseen) -> Iterator[ReportLine]:
 
 
 def _all_told(case: Case, book: Ledger, one: Posting, unseen: Unseen) -> bool:
-    """Whether every act that can have made a posting is here with its facts: only then is it missing for certain."""
+    """Return whether every entry that could hold a posting is available with facts, so that its absence is certain."""
     untold = unseen.before(one.subject, case.place(book.months[-1][0]))
     return case.logs[book.months[0][0].log].whole and one.act not in untold
 
@@ -177,7 +178,7 @@ def _balances(month: Entry, right: Counter[str]) -> Iterator[ReportLine]:
 
 
 def _year(year: Entry, postings: list[Posting]) -> Iterator[ReportLine]:
-    """A year's statement is what its postings add up to."""
+    """Check an annual statement against the totals of its postings."""
     known = [one for one in postings if {one.gives, one.receives} <= ACCOUNTS.keys()]
     right = add_up(Moved(one.subject, one.act, one.gives, one.receives, one.fen) for one in known).told()
     assert year.facts is not None
@@ -188,12 +189,12 @@ def _year(year: Entry, postings: list[Posting]) -> Iterator[ReportLine]:
 
 
 def _in_order(said: Any) -> Any:
-    """Lines of a list whatever their order."""
+    """Return a list in a canonical order for comparison; other values are returned unchanged."""
     return sorted(canonical.dump(line) for line in said) if isinstance(said, list) else said
 
 
 def _carried(case: Case, found: dict[str, Ledger], unseen: Unseen) -> Iterator[ReportLine]:
-    """What a cycle brought forward is what an earlier one carried over, whole and once."""
+    """Check that each amount brought forward equals what the earlier cycle carried over, and appears only once."""
     seen: set[str] = set()
     for cycle in sorted(found):
         for entry, before, fen in found[cycle].brought:
@@ -212,7 +213,7 @@ def _carried(case: Case, found: dict[str, Ledger], unseen: Unseen) -> Iterator[R
 
 
 def _struck(entry: Entry, found: dict[str, Ledger], taken: set[tuple[str, int]]) -> Iterator[ReportLine]:
-    """A counter-entry is the postings it names the other way round, whole, and none of them was `taken` back before."""
+    """Check that a reversal exactly mirrors the postings it names and that none is already in `taken`."""
     cycle, numbers = cycle_of(entry), shape.numbers(entry.facts, "struck")
     said = [posting_of(line, entry.subject) for line in shape.get_list(entry.facts, "postings")]
     if len(said) != len(numbers):
@@ -223,7 +224,7 @@ def _struck(entry: Entry, found: dict[str, Ledger], taken: set[tuple[str, int]])
         right = Posting(number, act, one.receives, one.gives, one.fen, one.subject)
         first = (
             book.postings.get(number) or book.monthly.get(number) or right
-        )  # one that is missing: `_cycle`
+        )  # a missing posting is reported by `_cycle`
         if first != right or number >= one.number or (cycle, number) in taken:
             yield fault(entry.where, "struck_other", number=number)
         taken.add((cycle, number))
@@ -237,7 +238,7 @@ def _final(
     unseen: Unseen,
     numbered: dict[int, Posting],
 ) -> Iterator[ReportLine]:
-    """A project's final account (E4) repeats its postings, and its sums are theirs; `numbered`: its cycle's."""
+    """Check a project's final account (E4) against its postings and totals. `numbered` has its cycle's postings."""
     facts = entry.facts
     assert facts is not None
     if "postings" not in facts:
@@ -245,7 +246,7 @@ def _final(
         return
     project = entry.subject.removesuffix("-E4").partition("-E4.")[0]
     said = [posting_of(line, project) for line in shape.get_list(facts, "postings")]
-    # what came after the statement (the retention's return) is not in it
+    # Later postings, such as the release of retention, are not in the final account.
     expected = [one for one, at in of_project.get(project, ()) if at < place]
     acts, known = unseen.before(project, place), set(expected)
     untold = {one for one in said if one.act in acts and numbered.get(one.number, one) == one} - known
@@ -265,7 +266,7 @@ def _final(
         "remainder": sums["act:settle"],
     }
     signed = [one.fen for one in said if (one.act, one.receives) == ("contract", "contracted")]
-    if len(signed) == 1:  # what a replaced firm earned is not in the postings
+    if len(signed) == 1:  # the postings do not show what a replaced contractor earned
         right["contracted"] = signed[0]
     if "penalty" in facts:
         right["penalty"] = sums["act:penalty"]

@@ -1,4 +1,4 @@
-"""`lot`: each lot's order follows from its population, the log's root just after, and the public number."""
+"""The `lot` check: a random draw's order must follow from its population, log root and public number."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.verification.verifying.report import Checked, ReportLine, fa
 
 
 def lot(case: Case) -> Iterator[ReportLine]:
-    """Draw every lot again."""
+    """Repeat every random draw and report any that differs or is incomplete."""
     prepared: dict[str, Entry] = {}
     waiting: dict[str, Entry] = {}
     drawn: dict[str, Entry] = {}
@@ -67,7 +67,7 @@ def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[ReportL
 
 
 def _once(entry: Entry, before: Entry | None) -> Iterator[ReportLine]:
-    """A lot has one result. A log that went on after a loss may have forgotten it."""
+    """Report a draw with two different results: a fault within one log, unchecked across logs."""
     if before is None or shape.digest(before.facts, "seed") == shape.digest(entry.facts, "seed"):
         return
     if before.log == entry.log:
@@ -77,7 +77,7 @@ def _once(entry: Entry, before: Entry | None) -> Iterator[ReportLine]:
 
 
 def _bound(case: Case, entry: Entry, prepared: Entry, disclosed: Draw) -> Iterator[ReportLine]:
-    """The root is the log's just after the population was fixed, and the number came after that."""
+    """Check that a draw used the log root just after its population was published, and a number that came later."""
     tree = case.logs[prepared.log].tree
     if tree is None:
         yield report_unchecked(entry.where, "no_leaves")

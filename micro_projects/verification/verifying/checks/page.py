@@ -14,7 +14,7 @@ from micro_projects.verification.verifying.readable.vocabulary import load_revis
 from micro_projects.verification.verifying.report import Broken, Checked, ReportLine, fault, report_unchecked
 
 _RENDERER = "verifier/micro_projects/verification/verifying/readable/"
-"""A bundle that ships this folder was made by a version whose pages name their revision."""
+"""A bundle that ships this folder was made by a release whose pages state their revision."""
 _MALFORMED = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
 
 
@@ -35,7 +35,7 @@ def page(case: Case) -> Iterator[ReportLine]:
     if revision is None and not any(path.startswith(_RENDERER) for path in found.sizes):
         yield from compare_figures(case, given)
     elif revision is not None and revision > len(load_revisions()):
-        # A fault, not a doubt: otherwise a forger would only have to raise the number.
+        # Report a fault, not an unchecked item: otherwise a forger would only have to raise the number.
         yield fault(PAGE, "page_newer")
     else:
         yield _compare_page(case, given, revision or len(load_revisions()))

@@ -24,16 +24,16 @@ _WORD = re.compile(r"¥?[A-Za-z0-9]+(?:[.,_-][A-Za-z0-9]+)*", re.ASCII)
 _FIGURE = re.compile(r"[0-9]")
 _LARGE = re.compile(r"¥|[0-9]{3}")
 _LABELS = frozenset({"caption", "dt", "h4", "th"})
-"""What a value is called: “1 to 5 points”. Only amounts and large figures are looked for there."""
+"""Tags that hold labels, such as "1 to 5 points". Only amounts and large numbers are checked in them."""
 _TIME = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}(?:T[0-9:.]{5,15}(?:Z|[+-][0-9]{2}:[0-9]{2})?)?")
 _ZONE = timezone(timedelta(hours=8))
-"""Pages say the time of China."""
+"""Pages use China's time zone."""
 Key = tuple[str, int]
 
 
 @dataclass
 class _Row:
-    """A row of the page: what it says, and of which entries."""
+    """A table row or list item of the page: its text, its labels and the entries it links to."""
 
     tag: str
     words: list[str] = field(default_factory=list)
@@ -42,7 +42,7 @@ class _Row:
 
 
 class _Rows(HTMLParser):
-    """The outermost rows and lines of lists; what stands outside them is the last row."""
+    """An HTML parser that collects top-level table rows and list items, with all other text in `outside`."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -52,7 +52,7 @@ class _Rows(HTMLParser):
         self._silent = self._label = False
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """Begin a row, or note which entry it is about."""
+        """Start a row, or record a link from the current row to a log entry."""
         self._silent = tag in ("style", "script")
         self._label = tag in _LABELS
         if tag in ("li", "tr"):
@@ -64,13 +64,13 @@ class _Rows(HTMLParser):
             self.rows[-1].about.append((found[1], int(found[2])))
 
     def handle_endtag(self, tag: str) -> None:
-        """End it."""
+        """Close the current row or nested item if `tag` ends it."""
         self._silent = self._label = False
         if self._deep and tag == self._deep[-1]:
             self._deep.pop()
 
     def handle_data(self, data: str) -> None:
-        """What people read."""
+        """Add visible text to the current row's words or labels."""
         row = self.rows[-1] if self._deep else self.outside
         if not self._silent:
             (row.labels if self._label else row.words).append(data)
@@ -119,7 +119,7 @@ def _row(row: _Row, told: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) -> It
 
 
 def _outside(case: Case, row: _Row, disclosed: bytes) -> Iterator[ReportLine]:
-    """Beside its rows the page says no amount but in a title, and no root or key but those of the logs."""
+    """Check that amounts, roots and key hashes outside the page's rows also occur in the logs."""
     heads = "".join(log.head.root.hex() for log in case.logs.values() if log.head)
     for word in _WORD.findall(" ".join([*row.words, *row.labels])):
         wrong_root = len(word) == 64 and word not in heads
@@ -136,7 +136,7 @@ def _close(text: str) -> str:
 
 
 def _sayable(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
-    """Every word with figures that a reader may meet of a disclosure."""
+    """Return every token, including formatted numbers and dates, that the page may show for an entry."""
     facts = whole_facts(parts)
     written = [entry.subject, str(entry.index), entry.issued_at.isoformat(), *parts]
     written += [body.decode() for name, body in parts.items() if name != "facts"]
@@ -168,7 +168,7 @@ def _gather(value: Any, written: list[str], numbers: set[int]) -> None:
 
 
 def _clock(written: str) -> set[str]:
-    """The numbers of a day or time as people read them; an end is the last minute of the day before."""
+    """Return the numbers that may appear when an ISO time is displayed, including the previous day's for deadlines."""
     try:
         at = datetime.fromisoformat(written)
         at = at.astimezone(_ZONE) if at.tzinfo else at

@@ -1,7 +1,7 @@
-"""`payment`: three different people, no invoice twice, paid ≤ contracted + supplements ≤ resolved + supplements.
+"""The `payment` check: three different people per payment, no reused invoice, and no overspending.
 
-A payment that came back frees its invoice, and comes back whole, once, seen by two people who did not pay it.
-What goes back to several sources, and what a delay cost: see `returned`.
+Paid ≤ contracted + supplements ≤ voted + supplements. A reversal frees its invoice and must be complete, unique and
+confirmed by someone who neither proposed it nor released the payment. See `returned` for refunds and penalties.
 """
 
 from __future__ import annotations
@@ -24,37 +24,37 @@ TOKEN = re.compile("[0-9a-f]{16}")
 BACK = ("proposed", "confirmed", "released")
 PAYS = ("money.pay", "money.release_retention")
 MORE_TO_PAY = {"contract", "supplement", "reverse"}
-"""Acts after which more may be paid."""
+"""Posting types that raise the amount that may be paid."""
 MORE_TO_BIND = {"supplement", "contribute", "reduce", "replace", "penalty"}
-"""Acts after which a contract may bind more."""
+"""Posting types that raise the amount that may be contracted."""
 
 
 @dataclass(slots=True)
 class _Money:
-    """What is known of projects, read in the log's order."""
+    """Each project's financial state, accumulated in log order."""
 
     resolved: dict[str, int] = field(default_factory=dict)
-    """What a project was resolved to cost, by its code."""
+    """Each project's cost on the ballot, by code."""
     frozen_in: dict[str, str] = field(default_factory=dict, kw_only=True)
-    """The log that says so."""
+    """The log that published that cost."""
     faulted: set[str] = field(default_factory=set, kw_only=True)
-    """Projects of which it was said that more was committed."""
+    """Projects already reported as over-committed."""
     committed: Counter[str] = field(default_factory=Counter)
     contracted: Counter[str] = field(default_factory=Counter)
-    """Money bound by contract, supplements in it and what was given back out of it."""
+    """The contracted amount, including supplements and reductions."""
     supplements: Counter[str] = field(default_factory=Counter)
-    """What came to it beyond what was resolved: supplements, and what partners and residents paid."""
+    """Money added beyond the voted cost: supplements and contributions."""
     paid: Counter[str] = field(default_factory=Counter)
     invoices: dict[tuple[str, str], Entry] = field(default_factory=dict)
     requests: dict[tuple[str, str], int] = field(default_factory=dict)
-    """What each request took, by its project and number, while it stands."""
+    """The amount of each unreversed payment, by (project, request number)."""
     freed: list[set[tuple[str, str]]] = field(default_factory=list)
-    """Of each reversal without facts that is not accounted for, the invoices of which it can have freed one."""
+    """For each unmatched reversal without facts, the invoices that it could have freed."""
     sources: defaultdict[str, Sources] = field(default_factory=lambda: defaultdict(Sources))
 
 
 def payment(case: Case) -> Iterator[ReportLine]:
-    """Follow each project's money in the log's order."""
+    """Check each project's commitments, contracts, payments and reversals in log order."""
     money = _Money()
     unseen = Unseen(case)
 
@@ -72,7 +72,7 @@ def payment(case: Case) -> Iterator[ReportLine]:
     def untold(entry: Entry) -> None:
         if entry.kind == "money.reverse":
             money.freed.append({key for key, paid in money.invoices.items() if paid.subject == entry.subject})
-        if entry.kind == "round.frozen":  # it can have named another cost for what is not a project yet
+        if entry.kind == "round.frozen":  # it may have changed the cost of proposals that are not yet funded
             cycle = entry.code.rpartition("-")[0]
             for code in money.resolved.keys() - money.committed.keys():
                 if code.rpartition("-")[0] == cycle:
@@ -182,7 +182,7 @@ def _hands(entry: Entry) -> Iterator[ReportLine]:
 def _tokens(hands: dict[str, Any], names: tuple[str, ...]) -> list[str]:
     tokens = [shape.text(hands, hand) for hand in names]
     for hand, token in zip(names, tokens, strict=True):
-        if not TOKEN.fullmatch(token):  # a name or an id tells who it was
+        if not TOKEN.fullmatch(token):  # a name or id would identify the person
             raise shape.Malformed(hand)
     return tokens
 
@@ -195,11 +195,11 @@ def _invoice(entry: Entry, money: _Money) -> Iterator[ReportLine]:
     invoice = shape.mapping(entry.facts, "invoice")
     key = shape.text(invoice, "issuer"), shape.text(invoice, "number")
     if not key[1]:
-        return  # a retention's return needs none
+        return  # releasing retention needs no invoice
     first = money.invoices.setdefault(key, entry)
     if first is entry:
         for one in money.freed:
-            one.discard(key)  # this payment came after them
+            one.discard(key)  # this payment came after those reversals
     elif freed := next((one for one in money.freed if key in one), None):
         money.freed.remove(freed)
         del money.invoices[key]

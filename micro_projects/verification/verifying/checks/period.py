@@ -1,5 +1,4 @@
-"""`period`: each notice's end and gates follow from its posting, its days and the calendar disclosed, and each
-extension from its reason."""
+"""The `period` check: notice deadlines and extensions must follow from the published calendar and reasons."""
 
 from __future__ import annotations
 
@@ -33,7 +32,7 @@ from micro_projects.verification.verifying.report import (
 
 
 def period(case: Case) -> Iterator[ReportLine]:
-    """Count every period again, and every extension of one; `case.periods` then holds what is in force when."""
+    """Recompute every notice period and extension, report differences and store the periods in `case.periods`."""
     calendars: dict[str, Calendar] = {}
     longer: set[str] = set()
 
@@ -57,7 +56,7 @@ def period(case: Case) -> Iterator[ReportLine]:
         if entry.kind == "notice.extended":
             longer.add(entry.subject)
 
-    # a version may be disclosed after what was counted by it (an older application): all are read first
+    # Read all calendars first: older releases could publish one after notices that used it.
     yield from check_each_entry(case, version, "calendar.version")
     yield from check_each_entry(case, look, "notice.", untold=untold)
 
@@ -65,7 +64,7 @@ def period(case: Case) -> Iterator[ReportLine]:
 def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterator[ReportLine]:
     said = stated(entry)
     if said is None:
-        return  # nothing waits for it
+        return  # the notice has no period
     case.periods.setdefault(shape.text(entry.facts, "notice"), []).append((case.place(entry), said))
     calendar = calendars.get(said.calendar)
     if calendar is None:
@@ -84,7 +83,7 @@ def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterato
 
 
 def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: bool) -> Iterator[ReportLine]:
-    """`longer`: the notice's extension before this one is without facts."""
+    """Recompute and check one notice extension. `longer` means that the previous extension has no facts."""
     facts = entry.facts
     periods = case.periods.get(shape.text(facts, "notice"))
     version = shape.text(facts, "calendar")
@@ -107,7 +106,7 @@ def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: 
         yield report_unchecked(entry.where, "no_calendar", version=missing[0][:40])
         return
     right = extended(entry, before, calendars[version], calendars.get(before.calendar))
-    if longer and right.ends != ends:  # what is withheld may have gone over to another edition
+    if longer and right.ends != ends:  # the redacted extension may have switched calendar version
         others = (extended(entry, before, calendars[version], one) for one in calendars.values())
         right = next((one for one in others if one.ends == ends), right)
     confirmed = no_sooner(right.gate_confirmed, before.confirmed)
@@ -122,7 +121,7 @@ def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: 
 
 
 def in_force(periods: list[tuple[Place, Stated]], at: Place) -> Stated | None:
-    """The period a notice had just before `at`."""
+    """Return the period a notice had just before log position `at`, or None."""
     place = bisect_left(periods, at, key=itemgetter(0))
     return periods[place - 1][1] if place else None
 

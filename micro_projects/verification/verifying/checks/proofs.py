@@ -1,4 +1,4 @@
-"""Inclusion proofs of a bundle (RFC 9162 §2.1.3): each leads from its leaf to the root. Told under `root`."""
+"""Check a bundle's inclusion proofs (RFC 9162 §2.1.3). Reported under `root`."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.verification.verifying.report import Broken, Checked, Report
 
 
 def proofs(case: Case) -> Iterator[ReportLine]:
-    """Check every proof of every log; an address gives them one by one and is not asked."""
+    """Check every inclusion proof in a bundle. This is skipped when verifying a URL."""
     found = case.record.files
     if found is None:
         return
@@ -37,7 +37,7 @@ def proofs(case: Case) -> Iterator[ReportLine]:
 
 
 def _leads(log: Log, told: object) -> bool:
-    """Whether a proof as ``/log/<log>/proof/inclusion`` gives it is true of this log."""
+    """Return whether an inclusion proof in the API's JSON format is valid for this log."""
     assert log.head is not None and log.tree is not None
     index, size = shape.number(told, "index"), shape.number(told, "size")
     leaf, root = shape.digest(told, "leaf"), shape.digest(told, "root")

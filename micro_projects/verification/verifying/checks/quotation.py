@@ -1,4 +1,4 @@
-"""`quotation`: opened when it was said; each receipt follows from what was quoted; what was awarded was quoted (X3)."""
+"""The `quotation` check (X3): quotations open on time, match their receipts and include the awarded one."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from micro_projects.verification.verifying.report import Checked, ReportLine, fa
 
 
 def quotation(case: Case) -> Iterator[ReportLine]:
-    """Follow each project's invitations in the log's order."""
+    """Check each project's quotation openings, receipts and awards in log order."""
     opens: dict[str, datetime] = {}
     offered: dict[str, set[tuple[str, int]]] = {}
 

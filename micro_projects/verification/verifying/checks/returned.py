@@ -1,4 +1,4 @@
-"""Part of `payment`: what is left goes back to whoever paid, in proportion; a penalty is what the contract says."""
+"""Part of the `payment` check: refunds must be proportional to contributions, and penalties within the contract."""
 
 from __future__ import annotations
 
@@ -19,26 +19,29 @@ from micro_projects.verification.verifying.report import Checked, ReportLine, fa
 
 BACK = ("pool", "contributed")
 WITHIN = frozenset({"pay", "reverse", "replace", "release_retention"})
-"""Acts that change nobody's share in a project."""
+"""Posting types that do not change the funders' shares of a project."""
 
 
 @dataclass(slots=True)
 class Sources:
-    """Whose money is in a project, and what its contract says that a delay costs."""
+    """A project's funding by source, and its contract's facts for checking penalties."""
 
     public: int = 0
     pledged: Counter[int] = field(default_factory=Counter)
-    """What partners and residents have in it, by the agreement's number."""
+    """Contributions from partners and residents, by agreement number."""
     contract: dict[str, Any] = field(default_factory=dict)
     moved: dict[int, dict[int, int]] = field(default_factory=dict)
-    """What each entry added to `pledged`, by the number of its first posting: a counter-entry takes that back."""
+    """Each entry's change to `pledged`, by its first posting number, so that a reversal can undo it."""
 
 
 @renamed(held="sources")
 def returned(
     entry: Entry, sources: Sources, *, unseen: AbstractSet[str] = frozenset()
 ) -> Iterator[ReportLine]:
-    """Follow one disclosure about a project's money; those before it were followed, but for the acts `unseen`."""
+    """Check one money entry's refund shares or penalty, and update the project's `sources`.
+
+    Call it in log order. `unseen` holds the posting types of earlier entries without facts.
+    """
     facts = entry.facts
     assert facts is not None
     postings = [posting_of(line, entry.subject) for line in shape.get_list(facts, "postings")]
@@ -63,7 +66,7 @@ def returned(
 
 
 def _penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[ReportLine]:
-    """It may be lowered, with a reason that is public; never raised."""
+    """Check that a late penalty of `fen` does not exceed what the contract allows. It may be lower."""
     if "penalty_share" not in contract:
         return
     daily, highest = (shape.number(contract, name) for name in ("penalty_share", "penalty_most_share"))

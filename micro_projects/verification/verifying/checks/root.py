@@ -1,4 +1,4 @@
-"""`root`: the root over all leaf hashes is the checkpoint's, and every tile above holds what its leaves make."""
+"""The `root` check: the leaf hashes must produce the checkpoint's root and every higher tile."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from micro_projects.verification.verifying.tree import HASH, Tree
 
 
 def root(case: Case, progress: Progress) -> Iterator[ReportLine]:
-    """Build every log's tree from its leaf tiles and compare."""
+    """Rebuild each log's Merkle tree from its leaf tiles and compare it with the checkpoint and higher tiles."""
     for log in case.logs.values():
         if log.head is None:
             continue
@@ -32,7 +32,7 @@ def root(case: Case, progress: Progress) -> Iterator[ReportLine]:
 
 
 def _leaves(case: Case, log: Log, size: int, progress: Progress) -> Generator[ReportLine, None, bytes | None]:
-    """All leaf hashes; None when a tile is missing or of the wrong length: then nothing can be built."""
+    """Read a log's leaf tiles; return the concatenated hashes, or None after a missing or wrong-length tile."""
     rows: list[bytes] = []
     whole = True
     for start in progress.over("tiles", range(0, size, tiles.WIDTH)):

@@ -1,4 +1,4 @@
-"""`seats`: who supervises a project follows from the lot's order and what was disclosed of each code."""
+"""The `seats` check: a project's resident supervisors must follow from the drawn order and published attributes."""
 
 from __future__ import annotations
 
@@ -13,22 +13,22 @@ from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 MOST_CODES, MOST_PLACES = 10_000, 20
-"""More of a community never put themselves forward; a larger lot is not seated again."""
+"""Limits far above any real community's volunteers and seats. A larger draw is treated as malformed."""
 
 
 @dataclass(slots=True)
 class Known:
-    """A project's seats: how many, everybody drawn so far in order, and who was in office last."""
+    """A project's supervisor seats: their number, the candidates in drawn order and the current holders."""
 
     places: int = 0
     drawn: dict[str, Standing] = field(default_factory=dict)
     office: set[str] = field(default_factory=set)
     untold: set[str] = field(default_factory=set, kw_only=True)
-    """Kinds of its entries without facts; seats only until the next are known."""
+    """The kinds of its entries without facts. `supervision.seats` is cleared at the next known seating."""
 
 
 def seats(case: Case) -> Iterator[ReportLine]:
-    """Seat every project's supervisors again, and everybody who came after them."""
+    """Recompute each project's supervisors and their replacements, and report any difference."""
     lots: dict[str, dict[str, Standing]] = {}
     projects: dict[str, Known] = {}
 

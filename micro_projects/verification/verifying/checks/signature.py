@@ -1,4 +1,4 @@
-"""`signature`: each checkpoint is signed by its log's key; cosignatures of witnesses, where their keys are given."""
+"""The `signature` check: checkpoint signatures, and cosignatures from witnesses whose keys were supplied."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ MOST_KEY_LINES = 32
 
 
 def read_heads(case: Case) -> Iterator[ReportLine]:
-    """Read every log's checkpoint, signed or not. Told under `signature`."""
+    """Parse each log's checkpoint into `log.head` without verifying it. Reported under `signature`."""
     for name in case.record.unsigned:
         if name in case.logs:
-            case.logs[name].head = Head("", 0, merkle.EMPTY_ROOT)  # the next log names its entries
+            case.logs[name].head = Head("", 0, merkle.EMPTY_ROOT)  # its successor lists its entries
         else:
             yield report_unchecked(case.record.name, "log_unsigned", log=name[:64])
     for log in _signed(case):
@@ -37,7 +37,7 @@ def read_heads(case: Case) -> Iterator[ReportLine]:
 
 
 def signature(case: Case) -> Iterator[ReportLine]:
-    """Check every note with its log's keys, and the cosignatures with the witnesses'."""
+    """Verify each checkpoint's signatures and cosignatures. A missing `cryptography` package is a fault."""
     try:
         import cryptography  # noqa: F401 - asked for here, so that a machine without it says so and nothing passes
     except ImportError:
@@ -63,13 +63,14 @@ def _of_log(case: Case, log: Log) -> Iterator[ReportLine]:
         yield broken.fault
         return
     if log.head is None or not keys:
-        return  # said already
+        return  # already reported
     try:
         opened = note.open_note(raw, keys)
     except note.BadNote:
         yield fault(where, "bad_signature")
         return
-    log.keys = [key.public for key in keys if key in opened.keys]  # anybody can list another beside their own
+    # anyone can list extra keys, so retain only those that signed
+    log.keys = [key.public for key in keys if key in opened.keys]
     if any(name != log.head.origin for name in opened.verified):
         yield fault(where, "other_origin", origin=log.head.origin)
     yield Checked(len(opened.verified))
@@ -97,10 +98,10 @@ def _keys(case: Case, log: Log) -> Generator[ReportLine, None, list[note.Verifie
 
 
 def _cosignatures(case: Case, log: Log, opened: note.Note) -> Iterator[ReportLine]:
-    """Lines of witnesses in the note itself (at an address) and beside the bundle."""
+    """Verify the witness cosignatures in the checkpoint note and in the file next to the bundle."""
     own = {key.key_hash for key in opened.keys}
     lines = [one.line for one in opened.signatures if one.key_hash not in own]
-    given = case.cosignatures if log.id == list(case.logs)[-1] else None  # of the log that is written to
+    given = case.cosignatures if log.id == list(case.logs)[-1] else None  # the file belongs to the newest log
     where = f"{case.record.name}.cosignatures" if given is not None else ""
     beside = (given or b"").decode("utf-8-sig", "replace").splitlines()
     lines += [line + "\n" for line in beside if line.startswith("\u2014 ")]

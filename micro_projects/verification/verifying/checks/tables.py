@@ -1,6 +1,6 @@
-"""`readable`: the open data in a bundle is made again out of the log, file by file, and compared.
+"""The `readable` check of a bundle's open data: regenerate each file from the log and compare.
 
-A bundle of another version of the program may have other columns: what both have must be the same.
+A bundle from another release may have different columns; those in common must match.
 """
 
 from __future__ import annotations
@@ -36,17 +36,20 @@ FOLDER = "data/"
 PROGRAMS = ("check.html", "verifier/")
 _OTHERS = (FOLDER, "logs/", "verifier/")
 DESCRIBED = ("dictionary.csv", "dictionary.json")
-"""What a version says of its own columns: no fact of the log."""
+"""Files that describe a release's columns rather than the log."""
 _NOTICE = re.compile(rf"(-.+?)-(?:{'|'.join(KINDS)})(?:\.[0-9]+)?$")
-"""What a notice adds to the code it is filed under; never the second part, for a community may be ``FT-C1``."""
+"""The suffix that a notice adds to its owner's code.
+
+It is never the second segment, as a community may be `FT-C1`.
+"""
 _FRACTION = re.compile(rb'("datePublished": "[0-9T:-]{19})\.[0-9]{6}')
-"""Earlier versions dated documents to the microsecond, the log only to the second."""
+"""Earlier releases dated documents to the microsecond, while the log has whole seconds."""
 _WRONG = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
-"""What facts of another form lead to."""
+"""The exceptions that malformed facts can cause."""
 
 
 def tables(case: Case) -> Iterator[ReportLine]:
-    """Make each file again; what cannot be made is named."""
+    """Regenerate and compare a bundle's data files, reporting as unchecked any that cannot be regenerated."""
     found = case.record.files
     if found is None:
         return
@@ -67,7 +70,7 @@ def tables(case: Case) -> Iterator[ReportLine]:
         except Broken as broken:
             yield broken.fault
     data = _dataset(case, given)
-    if any(path.startswith("verifier/") for path in found.sizes):  # the application made it
+    if any(path.startswith("verifier/") for path in found.sizes):  # the bundle was made by the application
         there = found.sizes.keys() | case.doubted
         yield from (report_unchecked(path, "left_out") for path in _lacking(data, there))
     earlier = _as_earlier(data) if data else ()
@@ -79,7 +82,10 @@ def tables(case: Case) -> Iterator[ReportLine]:
 
 
 def _lacking(data: Dataset | None, there: AbstractSet[str]) -> list[str]:
-    """What people read in a whole bundle, and is not in this one. Of a proposal that is no project there is no data."""
+    """Return the readable files that a complete bundle would have but `there` lacks.
+
+    A proposal that never became a project has no data files.
+    """
     paths = [path for path in ("check.html", "index.html") if path not in there]
     with suppress(*_WRONG):
         if data and (not data.only or data.only in data.lives):
@@ -89,7 +95,7 @@ def _lacking(data: Dataset | None, there: AbstractSet[str]) -> list[str]:
 
 
 def _as_earlier(data: Dataset) -> tuple[Dataset, ...]:
-    """As each earlier version read it."""
+    """Return variants of the dataset that read the log as each earlier release did."""
     return (
         replace(data, first_box=True),
         replace(data, as_frozen=True),
@@ -115,7 +121,7 @@ def _made(data: Dataset | None, name: str) -> bytes | None:
 
 
 def _dataset(case: Case, given: Mapping[str, bytes]) -> Dataset | None:
-    """The cycle's disclosures as the open data is made from them."""
+    """Build the open data `Dataset` from the bundle's verified entries; None if they are absent or malformed."""
     of = case.manifest["of"] if case.manifest else ""
     try:
         told = [
@@ -149,7 +155,7 @@ def _disclosure(entry: Entry, parts: Mapping[str, bytes]) -> Disclosure:
 
 
 def _titles(given: Mapping[str, bytes]) -> dict[str, str]:
-    """What the tables call each proposal, by code."""
+    """Return the proposal titles used in the bundle's tables, by code."""
     called: dict[str, str] = {}
     for name in ("projects.csv", "proposals.csv"):
         for row in _rows(given.get(name, b"")):
@@ -158,12 +164,12 @@ def _titles(given: Mapping[str, bytes]) -> dict[str, str]:
 
 
 def _called(told: Disclosure, title: str) -> Disclosure:
-    """With its title, where its own sentence says it: some titles are disclosed nowhere else."""
+    """Return the entry with `title` attached if its signed summary contains it. Some titles appear nowhere else."""
     return replace(told, named={"title": title}) if title and title in told.text else told
 
 
 def _where(of: str, given: Mapping[str, bytes]) -> Where:
-    """Whose data it is. What places are called and the server's address are not in the log: the files' own."""
+    """Build the dataset's `Where`. Area names and the base URL are not in the log, so they come from the files."""
     every = b"\n".join(
         given[name] for name in sorted(given) if name.endswith((".json", ".atom", ".ics"))
     ).decode()
@@ -212,7 +218,7 @@ def _value(path: str, body: bytes) -> Any:
 
 
 def _rows(body: bytes) -> list[dict[str, Any]]:
-    """Cells as they were meant: not every version marked long numbers for spreadsheets."""
+    """Parse CSV into dicts with cell escaping removed, since releases differ in what they escape."""
     read = csv.DictReader(io.StringIO(body.decode("utf-8-sig"), newline=""))
     return [
         {name: restored(cell) if isinstance(cell, str) else cell for name, cell in row.items()}
@@ -221,11 +227,11 @@ def _rows(body: bytes) -> list[dict[str, Any]]:
 
 
 def _differences(said: Any, right: Any, at: str) -> Iterator[tuple[str, str, str]]:
-    """Where two values differ in what both have: place, what is said, what is right."""
+    """Yield (path, stated, expected) for each difference between two JSON values, ignoring keys only one has."""
     if isinstance(said, dict) and isinstance(right, dict):
         for key in said.keys() & right.keys():
             if key == "roles" and set(said[key]) <= set(right[key]):
-                continue  # older versions left a party's earlier roles to whoever merges
+                continue  # older releases did not repeat a party's earlier roles
             yield from _differences(said[key], right[key], f"{at} {key}".strip())
     elif isinstance(said, list) and isinstance(right, list):
         if len(said) != len(right):
@@ -237,7 +243,7 @@ def _differences(said: Any, right: Any, at: str) -> Iterator[tuple[str, str, str
 
 
 def _shape(given: Any, made: Any) -> str:
-    """Which columns only one of the two has."""
+    """Return the names of the columns that only one of two tables has, for the report."""
     heads = [one[0] if isinstance(one, list) and one else one for one in (given, made)]
     keys = [set(head) if isinstance(head, dict) else set() for head in heads]
     return ", ".join(sorted(map(str, keys[0] ^ keys[1])))[:200] or "—"

@@ -1,4 +1,4 @@
-"""`tally`: winners, votes and sums of each round follow from its cast-vote records and its frozen rule."""
+"""The `tally` check: each round's result must follow from its cast-vote records and frozen rule."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _NOT_FROZEN = {"hash", "public_key"}
 
 @dataclass(slots=True)
 class _Round:
-    """What was disclosed of one round, the newest of each."""
+    """The latest entries of each kind about one voting round."""
 
     frozen: Entry | None = None
     counted: Entry | None = None
@@ -27,11 +27,11 @@ class _Round:
     result: Entry | None = None
     tie: dict[str, Any] | None = None
     lots: dict[str, list[str]] = field(default_factory=dict)
-    """Order of every lot drawn for it, by its sorted codes."""
+    """The order of each of the round's random draws, keyed by its sorted codes."""
 
 
 def tally(case: Case) -> Iterator[ReportLine]:
-    """Count every round again."""
+    """Recount every voting round and report any difference from the published result."""
     rounds: dict[str, _Round] = {}
 
     def look(entry: Entry) -> Iterator[ReportLine]:
@@ -75,7 +75,7 @@ def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[ReportLine]:
 
 def _recount(code: str, found: _Round) -> Iterator[ReportLine]:
     if found.counted is None and found.result is None:
-        return  # still running, or void: nothing was claimed
+        return  # still running or void, so no result to check
     frozen = found.frozen
     last = found.result or found.counted
     assert last is not None
@@ -106,7 +106,7 @@ def _recount(code: str, found: _Round) -> Iterator[ReportLine]:
 
 
 def _ties(found: _Round) -> dict[str, int] | None:
-    """Project → rank by the lot between equals, where there was one; empty without its draw."""
+    """Return tie-break ranks by project; None if there was no tie, and empty if its draw is missing."""
     if found.tie is None:
         return None
     order = found.lots.get("\n".join(sorted(found.tie)), [])
@@ -114,7 +114,7 @@ def _ties(found: _Round) -> dict[str, int] | None:
 
 
 def _compare(code: str, found: _Round, right: Result, least: int | None) -> Iterator[ReportLine]:
-    """Every figure anybody stated about the result."""
+    """Compare every published figure about a round's result with the recount `right`."""
     if found.counted is not None:
         facts, where = found.counted.facts, found.counted.where
         told = shape.mapping(facts, "result")

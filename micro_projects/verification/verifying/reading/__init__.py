@@ -1,1 +1,4 @@
-"""Opening what is to be checked: a ZIP, a folder, an address. All may be made to do harm; all is bounded."""
+"""Readers for the source being verified: a ZIP, a folder or a URL.
+
+All input is untrusted, so every read is bounded. Start with `sources.py`; `record.py` defines the common interface.
+"""

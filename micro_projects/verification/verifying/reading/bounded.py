@@ -1,4 +1,4 @@
-"""One answer over HTTP, bounded in bytes and in seconds: whoever is asked is not trusted."""
+"""HTTP requests to untrusted servers, with limits on response size and duration."""
 
 from __future__ import annotations
 
@@ -12,15 +12,15 @@ GOOD = (200, 201)
 
 
 class TooMuch(Exception):  # noqa: N818 - an answer, not an error
-    """More bytes than were asked for."""
+    """The response exceeded its size limit."""
 
 
 class TooLong(Exception):  # noqa: N818 - an answer, not an error
-    """A byte now and then, for ever."""
+    """The response exceeded its total time limit."""
 
 
 class Answer(NamedTuple):
-    """Status, where it sends one on, and the body (of a good one only)."""
+    """An HTTP status, redirect location and body. The body is empty unless the status is 200 or 201."""
 
     status: int
     location: str
@@ -37,7 +37,10 @@ def answer(
     accept: str = "*/*",
     content: bytes | None = None,
 ) -> Answer:
-    """Ask once. TooMuch past `most` bytes, TooLong past `seconds`, and what the library raises."""
+    """Send one HTTP request and return the response.
+
+    Raises `TooMuch` above `most` bytes and `TooLong` after `seconds`; httpx errors propagate.
+    """
     until = time.monotonic() + seconds
     with client.stream(method, address, content=content, headers={"Accept": accept}) as told:
         if told.status_code not in GOOD:

@@ -1,4 +1,4 @@
-"""An evidence bundle (docs/evidence.md): a record out of files."""
+"""Read an evidence bundle's files as a `Record` (docs/reference/evidence-bundle.md)."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ from micro_projects.verification.verifying.report import Broken, Unreadable
 
 _INDEX = re.compile(r"(0|[1-9][0-9]{0,15})\.json", re.ASCII)
 _ADDED = re.compile(r"(?:^|/)(?:\.DS_Store|\._[^/]*|Thumbs\.db|desktop\.ini)$")
-"""What macOS and Windows put into a folder that is looked at, copied or packed."""
+"""Files that macOS and Windows add to folders when browsing, copying or zipping."""
 
 
 class Bundle:
-    """A record out of a bundle's files."""
+    """A `Record` backed by a bundle's files. Construction raises `Unreadable` if the layout is invalid."""
 
     def __init__(self, files: ZipFiles | FolderFiles) -> None:
         self._files = files
@@ -55,39 +55,39 @@ class Bundle:
 
     @property
     def files(self) -> Files:
-        """All its files."""
+        """Return the bundle's file collection."""
         return self._files
 
     def logs(self) -> list[str]:
-        """The logs' ids."""
+        """Return the ids of the logs in the bundle."""
         return self._logs
 
     def where(self, log: str, path: str) -> str:
-        """The path in the bundle."""
+        """Return the bundle path of a log's file."""
         return f"logs/{log}/{path}"
 
     def key(self, log: str) -> bytes:
-        """``logs/<log>/key``."""
+        """Return the log's public key lines from `logs/<log>/key`."""
         return self._files.read(self.where(log, "key"), MOST_KEYS)
 
     def handovers(self, log: str) -> bytes:
-        """``logs/<log>/handovers.json``."""
+        """Return the log's key rotation proofs from `logs/<log>/handovers.json`."""
         return self._files.read(self.where(log, "handovers.json"), MOST_DISCLOSURE)
 
     def checkpoint(self, log: str) -> bytes:
-        """``logs/<log>/checkpoint``."""
+        """Return the log's signed checkpoint from `logs/<log>/checkpoint`."""
         return self._files.read(self.where(log, "checkpoint"), MOST_NOTE)
 
     def tile(self, log: str, path: str) -> bytes:
-        """``logs/<log>/tile/…``."""
+        """Return the bytes of the log's hash tile at `path` (`tile/…`)."""
         return self._files.read(self.where(log, path), 256 * 32)
 
     def count(self, log: str, size: int) -> int:
-        """How many disclosures are in the bundle."""
+        """Return how many of the log's entries are in the bundle."""
         return len(self._disclosures[log])
 
     def disclosures(self, log: str, size: int) -> Iterator[Told]:
-        """Every disclosure, in the log's order."""
+        """Yield each of the log's entries in the bundle, in index order; an unreadable one carries its fault."""
         for index, path in sorted(self._disclosures[log]):
             try:
                 yield Told(index, path, self._files.read(path, MOST_DISCLOSURE))
@@ -95,12 +95,12 @@ class Bundle:
                 yield Told(index, path, broken.fault)
 
     def part(self, log: str, index: int, name: str, file: str) -> bytes:
-        """``logs/<log>/parts/<index>/<name>``: nowhere else, whatever its disclosure says."""
+        """Return a binary part from `logs/<log>/parts/<index>/<name>`. Raises `Broken` if `file` points elsewhere."""
         path = f"parts/{index}/{name}"
         if file != path:
             raise Broken(self.where(log, path), "part_elsewhere", file=file)
         return self._files.read(self.where(log, path), MOST_FILE)
 
     def close(self) -> None:
-        """Let the files go."""
+        """Close the bundle's underlying files."""
         self._files.close()

@@ -1,4 +1,4 @@
-"""Files by their path, wherever they lie; and which paths a record may have."""
+"""The interface to a bundle's files, and validation of their paths and sizes."""
 
 from __future__ import annotations
 
@@ -16,22 +16,22 @@ from micro_projects.verification.verifying.report import Unreadable
 
 
 class Files(Protocol):
-    """A set of files that does not change while it is read."""
+    """A read-only collection of files that does not change while it is read."""
 
     @property
     def name(self) -> str:
-        """What was given."""
+        """Return the name of the ZIP or folder, for messages."""
 
     @property
     def sizes(self) -> Mapping[str, int]:
-        """Every file's path and size, without reading it."""
+        """Return each file's size by path, without reading the files."""
 
     def read(self, path: str, most: int = MOST_FILE) -> bytes:
-        """A file's bytes. Broken when it is missing, damaged or longer than `most`."""
+        """Return a file's bytes. Raises `Broken` if it is missing, damaged or larger than `most`."""
 
 
 def checked_path(path: str) -> str:
-    """`path`, when it stays inside the record and means the same everywhere; else Unreadable."""
+    """Return `path` if it is relative, portable and stays inside the bundle; otherwise raise `Unreadable`."""
     parts = path.split("/")
     if not path or len(path) > MOST_PATH or len(parts) > MOST_DEPTH:
         raise Unreadable(path, "path_long")
@@ -43,7 +43,7 @@ def checked_path(path: str) -> str:
 
 
 class Census:
-    """Counts files as they are found; stops at the first that is one too many or there twice."""
+    """A running list of a bundle's files that enforces the limits on count and size and rejects duplicates."""
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -52,7 +52,10 @@ class Census:
         self._total = 0
 
     def add(self, path: str, size: int) -> str:
-        """Take in one file."""
+        """Register a file and return its path.
+
+        Raises `Unreadable` for an unsafe or duplicate path or an exceeded limit.
+        """
         path = checked_path(path)
         folded = path.casefold()
         if folded in self._folded:
@@ -70,5 +73,5 @@ class Census:
 
 
 def below(sizes: Iterable[str], folder: str) -> list[str]:
-    """Names directly in `folder` (which ends in a slash)."""
+    """Return the sorted names directly inside `folder`, which ends in a slash, given all file paths."""
     return sorted({path[len(folder) :].split("/", 1)[0] for path in sizes if path.startswith(folder)})

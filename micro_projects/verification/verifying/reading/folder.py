@@ -1,4 +1,4 @@
-"""The files of a folder: regular files only, no link followed anywhere."""
+"""Read a bundle from a folder, accepting only regular files and following no links."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from micro_projects.verification.verifying.limits import MOST_DEPTH, MOST_FILE, 
 from micro_projects.verification.verifying.reading.files import Census
 from micro_projects.verification.verifying.report import Broken, Unreadable
 
-_OPEN = os.O_RDONLY | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)  # Windows has neither
+_OPEN = os.O_RDONLY | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)  # Windows has neither flag
 
 
 class FolderFiles:
-    """The files below `folder`. Unreadable when there is a link, a pipe or a device among them."""
+    """The files under `folder`. Construction raises `Unreadable` if any is a link, pipe or device."""
 
     def __init__(self, folder: Path) -> None:
         self.name = folder.name or str(folder)
@@ -27,14 +27,14 @@ class FolderFiles:
 
     @property
     def sizes(self) -> Mapping[str, int]:
-        """Every file's path and size."""
+        """Return each file's size by path."""
         return self._census.sizes
 
     def close(self) -> None:
-        """Nothing is kept open."""
+        """Do nothing, since no files are held open."""
 
     def read(self, path: str, most: int = MOST_FILE) -> bytes:
-        """A file's bytes; Broken when it is missing, became a link, or is longer than `most`."""
+        """Return a file's bytes. Raises `Broken` if it is missing, has become a link or is larger than `most`."""
         if path not in self._census.sizes:
             raise Broken(path, "missing")
         try:

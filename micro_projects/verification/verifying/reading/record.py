@@ -1,4 +1,4 @@
-"""A record: what the checks read, whether from a bundle's files or from a server."""
+"""The `Record` interface, through which the checks read a bundle or a server."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ PART_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}", re.ASCII)
 
 
 def turn(log: str) -> tuple[int, str]:
-    """By which logs are sorted as they went on from one another: QH-10 comes after QH-9."""
+    """Return a sort key that puts log ids in order of succession, so that QH-10 follows QH-9."""
     return len(log), log
 
 
 class Told(NamedTuple):
-    """One disclosure's machine form as it was given, or why it cannot be read; `at` is the index its place says."""
+    """An entry's raw JSON form, or the fault from reading it. `at` is the index implied by its location."""
 
     at: int
     where: str
@@ -27,46 +27,46 @@ class Told(NamedTuple):
 
 
 class Record(Protocol):
-    """Everything a check may ask for. What is missing or damaged is Broken, with where it should have been."""
+    """A source of log data for the checks. Methods raise `Broken` for missing or damaged data."""
 
     @property
     def name(self) -> str:
-        """What was given."""
+        """Return the source's file name or URL, for messages."""
 
     @property
     def files(self) -> Files | None:
-        """The bundle's files; None at an address, where there is no list of them."""
+        """Return the bundle's files, or None for a server."""
 
     @property
     def unsigned(self) -> Sequence[str]:
-        """The ids of logs that are said to have no signed head; among `logs` where a signed one follows."""
+        """Return the ids of logs said to have no checkpoint. They are in `logs` only if a signed log follows."""
 
     def logs(self) -> list[str]:
-        """The logs' ids."""
+        """Return the ids of the logs to verify."""
 
     def where(self, log: str, path: str) -> str:
-        """How a file of a log is named in a line."""
+        """Return the location of a log's file as shown in the report."""
 
     def key(self, log: str) -> bytes:
-        """Its verifier key lines."""
+        """Return the log's public key lines."""
 
     def handovers(self, log: str) -> bytes:
-        """What shows that each of its keys handed over to the next."""
+        """Return the JSON proofs of the log's key rotations."""
 
     def checkpoint(self, log: str) -> bytes:
-        """Its signed note."""
+        """Return the log's signed checkpoint note."""
 
     def tile(self, log: str, path: str) -> bytes:
-        """A tile by its path ``tile/…``."""
+        """Return the bytes of the log's hash tile at `path` (`tile/…`)."""
 
     def count(self, log: str, size: int) -> int:
-        """About how many disclosures will come, of a log of `size`."""
+        """Return about how many entries `disclosures` will yield for a log of `size`."""
 
     def disclosures(self, log: str, size: int) -> Iterator[Told]:
-        """Every disclosure there is among the first `size`."""
+        """Yield the available entries among the log's first `size`."""
 
     def part(self, log: str, index: int, name: str, file: str) -> bytes:
-        """A part that is a file; `file` is what its disclosure calls it."""
+        """Return the bytes of an entry's binary part. `file` is the path that the entry gives for it."""
 
     def close(self) -> None:
-        """Let it go."""
+        """Release the source's files or connections."""

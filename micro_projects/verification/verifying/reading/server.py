@@ -1,4 +1,4 @@
-"""A running application's public log read over HTTP: bounded answers, no redirect to another site, nothing trusted."""
+"""Read a running application's public log over HTTP, with bounded responses and no cross-site redirects."""
 
 from __future__ import annotations
 
@@ -30,20 +30,20 @@ from micro_projects.verification.verifying.report import Broken, Unreadable, fau
 
 try:
     import httpx
-except ImportError:  # the copy in a bundle needs it for addresses only
+except ImportError:  # a bundle's verifier needs httpx only for URLs
     httpx = None  # type: ignore[assignment]
 
 BATCH = 256
 _NOT_NOW = (408, 429, *range(500, 600))
-"""Statuses that say nothing of the log: the server, or one in front of it, is busy or away."""
+"""Statuses that mean the server or its proxy is temporarily unavailable, rather than a fault in the log."""
 _LOCAL = {"127.0.0.1", "::1", "localhost"}
 
 
 def open_address(address: str) -> Record:
-    """An application, also by one of its logs (``/log/<log>``), or a bundle to be fetched (``….zip``)."""
+    """Open an application URL, one of its `/log/<log>` URLs or a `.zip` URL as a `Record`. Raises `Unreadable`."""
     try:
         parts = urlsplit(address)
-        if parts.port == 0:  # asking for the port is what refuses a wrong one
+        if parts.port == 0:  # reading `port` also raises for an invalid one
             raise ValueError
     except ValueError:
         raise Unreadable(address, "cannot_open") from None
@@ -64,21 +64,25 @@ def open_address(address: str) -> Record:
 
 
 class Site:
-    """One site's answers."""
+    """An HTTP client for one site, with a limit on the total bytes fetched."""
 
     def __init__(self, base: str) -> None:
         self.base = base
         self._left = MOST_FETCHED
-        # what runs on this machine is asked directly, whatever proxy leads outside
+        # Bypass any configured proxy for local hosts.
         trust = urlsplit(base).hostname not in _LOCAL
         self._client = httpx.Client(timeout=TIMEOUT, follow_redirects=False, trust_env=trust)
 
     def close(self) -> None:
-        """Let the connections go."""
+        """Close the HTTP connections."""
         self._client.close()
 
     def get(self, path: str, most: int, accept: str = "*/*") -> bytes:
-        """What is at `path`; Broken when there is nothing, too much, or another site."""
+        """Fetch `path` and return the body, following redirects only within the site.
+
+        Raises `Broken` if it is missing, too large or redirects elsewhere, and `Unreadable` if the server is
+        unavailable.
+        """
         address = self.base + path
         for _ in range(MOST_REDIRECTS + 1):
             status, location, body = self._once(address, most, accept)
@@ -111,9 +115,9 @@ class Site:
 
 
 class Server:
-    """A record out of an application's addresses (docs/log.md).
+    """A `Record` backed by an application's log API (docs/reference/log-format.md).
 
-    Every log is read, for each rests on the others; `only` is one that has to be among them.
+    All logs are read, because they depend on each other; `only` names one that must be among them.
     """
 
     files = None
@@ -139,40 +143,43 @@ class Server:
             raise Unreadable(site.base + "/log", "no_logs", most=MOST_LOGS)
 
     def logs(self) -> list[str]:
-        """The logs' ids."""
+        """Return the ids of the server's logs, oldest first."""
         return self._logs
 
     def where(self, log: str, path: str) -> str:
-        """The address below the application's own."""
+        """Return the URL path of a log's file, for the report."""
         head, _, rest = path.partition("/")
         if head == "disclosures":
             return f"/disclosures/{log}/{rest}" if rest else f"/disclosures/{log}"
         return f"/disclosures/{log}/{rest}" if head == "parts" else f"/log/{log}/{path}"
 
     def key(self, log: str) -> bytes:
-        """``/log/<log>/key``."""
+        """Fetch the log's public key lines from `/log/<log>/key`."""
         return self._site.get(f"/log/{log}/key", MOST_KEYS)
 
     def handovers(self, log: str) -> bytes:
-        """``/log/<log>/handovers``."""
+        """Fetch the log's key rotation proofs from `/log/<log>/handovers`."""
         return self._site.get(f"/log/{log}/handovers", MOST_DISCLOSURE)
 
     def checkpoint(self, log: str) -> bytes:
-        """``/log/<log>/checkpoint``: the newest when first asked, and the same one ever after."""
+        """Fetch the log's newest checkpoint once, and return the same one on later calls."""
         if log not in self._notes:
             self._notes[log] = self._site.get(f"/log/{log}/checkpoint", MOST_NOTE)
         return self._notes[log]
 
     def tile(self, log: str, path: str) -> bytes:
-        """``/log/<log>/tile/…``."""
+        """Fetch the log's hash tile at `path` (`tile/…`)."""
         return self._site.get(f"/log/{log}/{path}", tiles.WIDTH * 32)
 
     def count(self, log: str, size: int) -> int:
-        """All of them."""
+        """Return `size`, since a server has every entry."""
         return size
 
     def disclosures(self, log: str, size: int) -> Iterator[Told]:
-        """Every disclosure, batch by batch; an application has them all, so one that it leaves out is a fault."""
+        """Yield the log's first `size` entries, fetched in batches.
+
+        A server has them all, so a missing one is a fault.
+        """
         for batch in range(-(-size // BATCH)):
             path = f"/disclosures/{log}/batch/{batch}.jsonl"
             first = batch * BATCH
@@ -188,19 +195,19 @@ class Server:
                 yield Told(index, where, raw or fault(where, "missing"))
 
     def part(self, log: str, index: int, name: str, file: str) -> bytes:
-        """``/disclosures/<log>/<index>/parts/<name>``: nowhere else, whatever its disclosure says."""
+        """Fetch a binary part from its standard URL. Raises `Broken` if `file` points elsewhere."""
         path = f"/disclosures/{log}/{index}/parts/{name}"
         if file != f"parts/{name}" or not PART_NAME.fullmatch(name):
             raise Broken(path, "part_elsewhere", file=file)
         return self._site.get(path, MOST_FILE)
 
     def close(self) -> None:
-        """Let the connections go."""
+        """Close the HTTP connections."""
         self._site.close()
 
 
 class _Fetched(Bundle):
-    """A bundle fetched from an address into a file that goes when it is closed."""
+    """A bundle downloaded to a temporary file, which is deleted on close."""
 
     def __init__(self, site: Site, address: str) -> None:
         self._folder = tempfile.TemporaryDirectory(prefix="verify-")
@@ -214,6 +221,6 @@ class _Fetched(Bundle):
             raise Unreadable(address, broken.fault.code, **broken.fault.facts) from None
 
     def close(self) -> None:
-        """Let the file go."""
+        """Close the bundle and delete its temporary file."""
         super().close()
         self._folder.cleanup()

@@ -1,4 +1,4 @@
-"""What was given, opened: an address, a folder, or a ZIP."""
+"""Open the verifier's input: a URL, a folder or a ZIP file."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.verification.verifying.report import Unreadable
 
 
 def open_record(what: str) -> Record:
-    """The record at `what`. Unreadable when there is none."""
+    """Open the URL, folder or ZIP file `what` as a `Record`. Raises `Unreadable` if that fails."""
     if what.startswith(("http://", "https://")):
         from micro_projects.verification.verifying.reading.server import open_address
 

@@ -1,7 +1,7 @@
-"""A ZIP read strictly (PKWARE APPNOTE 6.3): stored or deflated files, one disk, nothing before, between or hidden.
+"""A strict ZIP reader (PKWARE APPNOTE 6.3): stored or deflated files, one disk and no hidden data.
 
-The list of files is walked here and not by a library, so that its length, every name and every size is looked
-at before anything is kept or unpacked.
+It parses the central directory itself, so that its length and every name and size are validated before anything is
+unpacked.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ class _Member(NamedTuple):
 
 
 class ZipFiles:
-    """The files of the ZIP at `path`. Unreadable when it is none, or one made to do harm."""
+    """The files of the ZIP at `path`. Construction raises `Unreadable` if it is invalid or malicious."""
 
     def __init__(self, path: Path) -> None:
         self.name = path.name
@@ -66,15 +66,15 @@ class ZipFiles:
 
     @property
     def sizes(self) -> Mapping[str, int]:
-        """Every file's path and size."""
+        """Return each file's unpacked size by path."""
         return self._sizes
 
     def close(self) -> None:
-        """Let the file go."""
+        """Close the ZIP file."""
         self._file.close()
 
     def read(self, path: str, most: int = MOST_FILE) -> bytes:
-        """A file's bytes, whole and right by their check sum; Broken otherwise."""
+        """Return a file's unpacked bytes. Raises `Broken` if it is missing, larger than `most` or fails its CRC."""
         member = self._members.get(path)
         if member is None:
             raise Broken(path, "missing")
@@ -92,7 +92,7 @@ class ZipFiles:
             raise Broken(path, "damaged")
         _, _, flags, method, _, _, _, _, _, name, extra = _LOCAL.unpack(head)
         if self._file.read(name) != member.name or method != member.method or flags & _ENCRYPTED:
-            raise Broken(path, "damaged")  # its own head says something else than the list
+            raise Broken(path, "damaged")  # the local header contradicts the central directory
         self._file.seek(extra, os.SEEK_CUR)
         packed = self._file.read(member.packed)
         if member.method == _STORED:
@@ -117,7 +117,7 @@ class ZipFiles:
         seen = packed = 0
         for member in self._walk(self._file.read(where.size), where.files):
             seen, packed = seen + 1, packed + member.packed + _LOCAL.size
-            if packed > length:  # files that share bytes: a bomb without a suspicious ratio
+            if packed > length:  # overlapping files: a ZIP bomb with a normal ratio
                 raise Unreadable(self.name, "bomb")
             path = self._path(member)
             if path:
@@ -191,7 +191,7 @@ class ZipFiles:
             raise Unreadable(shown, "bomb")
 
     def _path(self, member: _Member) -> str:
-        """The file's path; empty for a folder, which holds nothing itself."""
+        """Return a ZIP member's decoded path, or an empty string for a folder. Raises `Unreadable` if invalid."""
         try:
             name = member.name.decode("utf-8")
         except UnicodeDecodeError:
