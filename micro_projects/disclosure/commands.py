@@ -44,7 +44,7 @@ def log() -> None:
 
 
 @log.command()
-@click.option("--finish", is_flag=True, help="The old key signs no more; its private half is destroyed.")
+@click.option("--finish", is_flag=True, help="Retire the old key and destroy its private key file.")
 def rotate(finish: bool) -> None:
     """Rotate the log's signing key.
 
@@ -71,8 +71,8 @@ def rotate(finish: bool) -> None:
 
 
 @log.command()
-@click.option("--lost-key", "why", flag_value="lost_key", help="The private key is gone.")
-@click.option("--restored", "why", flag_value="restored", help="An older back-up was restored.")
+@click.option("--lost-key", "why", flag_value="lost_key", help="The signing key was lost.")
+@click.option("--restored", "why", flag_value="restored", help="An older backup was restored.")
 def succeed(why: str | None) -> None:
     """Start a successor log after losing the key or restoring a backup.
 

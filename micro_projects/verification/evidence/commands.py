@@ -17,9 +17,11 @@ from micro_projects.verification.evidence import bundle, queries
     "output",
     type=click.Path(dir_okay=False, path_type=Path),
     required=True,
-    help="Where to write it: FILE.zip",
+    help="Path of the ZIP file to write.",
 )
-@click.option("--size", type=click.IntRange(min=1), help="At the head signed at this size; else the newest.")
+@click.option(
+    "--size", type=click.IntRange(min=1), help="Use the checkpoint at this log size (default: the newest)."
+)
 def evidence(code: str, output: Path, size: int | None) -> None:
     """Write an evidence bundle to a ZIP file.
 

@@ -157,26 +157,26 @@ def _cosignatures(what: str) -> bytes | None:
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="micro-projects verify",
-        description="Check what was disclosed, without trusting who disclosed it. 核对公开的内容，不依赖公开它的程序。",
-        epilog="Exit: 0 no fault · 1 faults, one a line · 2 unreadable. 退出码：0没有问题，1有问题，2读不了。",
+        description="Verify published records without trusting the server. 核对公开的内容，不依赖公开它的程序。",
+        epilog="Exit status: 0 no faults, 1 faults, 2 unreadable input. 退出码：0没有问题，1有问题，2读不了。",
     )
     parser.add_argument(
-        "what", metavar="FILE.zip|DIR|URL", help="evidence bundle, its folder, or an application's address"
+        "what", metavar="FILE.zip|DIR|URL", help="an evidence bundle, its unpacked folder, or a site's URL"
     )
     parser.add_argument(
         "--at-least",
         action="append",
         default=[],
         metavar="CHECKPOINT",
-        help="a checkpoint known from elsewhere: a note's file, SIZE:ROOTHEX, or a sheet's address (repeatable)",
+        help="a trusted checkpoint: a file, SIZE:ROOTHEX, or a printed notice's QR code URL (repeatable)",
     )
     parser.add_argument(
         "--witness",
         action="append",
         default=[],
         metavar="KEY",
-        help="a witness's key line, or a file of them",
+        help="a witness's public key line, or a file of key lines (repeatable)",
     )
-    parser.add_argument("--json", action="store_true", help="the report as JSON")
-    parser.add_argument("--lang", choices=words.LANGUAGES, help="language of what is said")
+    parser.add_argument("--json", action="store_true", help="print the report as JSON")
+    parser.add_argument("--lang", choices=words.LANGUAGES, help="language of the report")
     return parser

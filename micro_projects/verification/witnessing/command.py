@@ -24,17 +24,19 @@ LONGEST_PAUSE = 366 * 24 * 3600
 
 @click.command()
 @click.argument("url", required=False)
-@click.option("--state", type=click.Path(path_type=Path), default=STATE, help="The witness's folder.")
-@click.option("--name", default=socket.gethostname, help="What its key is called, when it is made.")
-@click.option("--key", default="", help="The log's key line to trust at the first look.")
 @click.option(
-    "--print", "only_print", is_flag=True, help="Print the cosignature instead of leaving it there."
+    "--state", type=click.Path(path_type=Path), default=STATE, help="Folder for the witness's key and state."
 )
-@click.option("--every", type=click.IntRange(1, LONGEST_PAUSE), help="Look again every so many seconds.")
 @click.option(
-    "--serve", "port", type=click.IntRange(0, 65535), help="Wait for logs: tlog-witness on this port."
+    "--name", default=socket.gethostname, help="Name for a new witness key (default: the host name)."
 )
-@click.option("--lang", type=click.Choice(["zh", "en"]), default=None, help="zh or en.")
+@click.option("--key", default="", help="The log's public key line to trust on first use.")
+@click.option("--print", "only_print", is_flag=True, help="Print the cosignature instead of submitting it.")
+@click.option("--every", type=click.IntRange(1, LONGEST_PAUSE), help="Repeat at this interval, in seconds.")
+@click.option(
+    "--serve", "port", type=click.IntRange(0, 65535), help="Run a tlog-witness server on this port."
+)
+@click.option("--lang", type=click.Choice(["zh", "en"]), default=None, help="Language of the messages.")
 def witness(
     url: str | None,
     state: Path,
