@@ -89,6 +89,7 @@ def _moved() -> defaultdict[int, defaultdict[str, int]]:
 
 
 def _fen(amount: object) -> int:
+    """Return a `Money` or numeric amount as integer fen."""
     return amount.fen if isinstance(amount, Money) else int(amount)  # type: ignore[call-overload]
 
 

@@ -88,6 +88,10 @@ def waiting_for(actor: Actor, limit: int = MOST, now: datetime | None = None) ->
 
 @built_once
 def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executable:
+    """Build the query for the actor's open project tasks, earliest deadline first.
+
+    Tasks barred by a conflict of interest or by separation of duties are left out.
+    """
     mine = [
         and_(_turn_of(h.role), starts_with(SubjectRow.path, h.path))
         for h in actor.holdings

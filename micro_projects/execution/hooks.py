@@ -68,6 +68,7 @@ def describe(ids: Sequence[int]) -> dict[int, Described]:
 
 @built_once
 def _with_ids(ids: Sequence[int]) -> Select[Project]:
+    """Build the query for the projects with these ids."""
     return select(Project).where(Project.id.in_(ids))
 
 

@@ -80,6 +80,7 @@ def offers(seen: Seen, by: Actor | None, now: datetime) -> list[Offer]:
     project = seen.whole.project
 
     def can(act: str) -> bool:
+        """Return whether the user has the permission `act` in the project's area."""
         return may(by, act, project.place_id, project.path)
 
     found: list[Offer] = []
@@ -96,10 +97,12 @@ Can = Callable[[str], bool]
 
 
 def _at(seen: Seen, endpoint: str, **args: Any) -> str:
+    """Return the URL of a `projects` endpoint for the project being viewed."""
     return url_for(f"projects.{endpoint}", code=seen.whole.project.code, **args)
 
 
 def _resident(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
+    """Return a resident's action buttons: evaluate the project or give feedback on it."""
     asked = seen.whole.evaluation
     if asked and asked.closed_at is None and now < asked.closes_at and can("evaluation.answer"):
         return [Offer(_("评价：问题解决了吗？"), f"/projects/{seen.whole.project.code}/evaluate")]
@@ -109,6 +112,7 @@ def _resident(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
 
 
 def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
+    """Return the action buttons for a sub-district officer in the project's current state."""
     if not can("project.award"):
         return []
     whole, state = seen.whole, seen.whole.project.state
@@ -153,6 +157,7 @@ def _to_vary(seen: Seen, variation: Variation, by: Actor) -> list[Offer]:
 
 
 def _to_accept(seen: Seen, by: Actor) -> list[Offer]:
+    """Return the button to confirm acceptance, or none if `by` requested or co-signed it."""
     acceptance = seen.whole.acceptance
     if acceptance and by.id in (acceptance.requested_by, acceptance.cosigned_by):
         return []
@@ -161,6 +166,7 @@ def _to_accept(seen: Seen, by: Actor) -> list[Offer]:
 
 
 def _while_ending(seen: Seen) -> tuple[str, ...]:
+    """Return the reason that blocks an action while a termination is pending, or an empty tuple."""
     ending = seen.whole.termination
     return (_("已有一项终止提议正在办理。"),) if ending and ending.closed_at is None else ()
 
@@ -171,6 +177,7 @@ def _to_stop(seen: Seen) -> list[Offer]:
 
 
 def _to_replace(seen: Seen) -> list[Offer]:
+    """Return the button to propose replacing the contractor, or none while a termination is pending."""
     ending = seen.whole.termination
     if ending is not None and ending.closed_at is None:
         return []
@@ -178,6 +185,7 @@ def _to_replace(seen: Seen) -> list[Offer]:
 
 
 def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
+    """Return the action buttons for a bidder or the project's contractor in its current state."""
     if not can("project.quote"):
         return []
     whole, state = seen.whole, seen.whole.project.state
@@ -226,6 +234,7 @@ def _to_quote(seen: Seen, by: Actor, now: datetime) -> list[Offer]:
 
 
 def _to_ask_acceptance(seen: Seen) -> Offer:
+    """Return the button to request acceptance, blocked by unverified milestones or a pending variation."""
     left = sum(line.milestone.state != "verified" for line in seen.milestones)
     blocked = [_("还有%(n)d个节点没有核实。", n=left)] if left else []
     if seen.variation:
@@ -242,6 +251,7 @@ def _not_chosen(seen: Seen, now: datetime) -> list[Offer]:
 
 
 def _supervisor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
+    """Return the action buttons for one of the project's resident supervisors; none if recused."""
     project = seen.whole.project
     if seen.whole.stands_aside or not can("project.inspect") or by.id not in parties.supervisors(project):
         return []
@@ -297,6 +307,7 @@ def _payments(seen: Seen, by: Actor, state: str) -> list[PaymentRequest]:
 
 
 def _to_verify(seen: Seen, by: Actor) -> list[Offer]:
+    """Return a button for each payment request that `by` may verify."""
     return [
         Offer(_("核对第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number), apart=True)
         for one in _payments(seen, by, "requested")
@@ -304,6 +315,7 @@ def _to_verify(seen: Seen, by: Actor) -> list[Offer]:
 
 
 def _worker(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
+    """Return the action buttons for a community worker in the project's current state."""
     if not can("project.verify"):
         return []
     state = seen.whole.project.state
@@ -337,6 +349,7 @@ def _ending(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
 
 
 def _finance(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
+    """Return the action buttons for finance staff in the project's current state."""
     if not can("project.release_payment"):
         return []
     whole = seen.whole

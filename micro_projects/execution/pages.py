@@ -253,6 +253,7 @@ def course(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
 
 
 def _step(title: str, at: datetime | None, current: bool) -> dict[str, Any]:
+    """Build a timeline step: dated if it has happened, otherwise marked as current or upcoming."""
     if at is not None:
         return {"when": moment(at), "title": title}
     return {"title": title, "state": "now" if current else "next"}

@@ -37,12 +37,14 @@ def acceptance_pdf(code: str) -> Any:
 
 
 def _in_force(whole: ProjectPage) -> Contract:
+    """Return the project's latest contract; raises `Refused` if it has none."""
     require(whole.contract is not None, NO_SUCH_PART)
     assert whole.contract is not None
     return whole.contract
 
 
 def _head(whole: ProjectPage) -> list[tuple[Any, Any]]:
+    """Return the printed heading rows: project, location and contractor."""
     return [
         (_("项目"), f"{whole.project.code} {whole.project.title}"),
         (_("地点"), whole.project.location),
@@ -51,6 +53,7 @@ def _head(whole: ProjectPage) -> list[tuple[Any, Any]]:
 
 
 def _contract(whole: ProjectPage) -> Document:
+    """Build the printable summary of a project's contract."""
     contract, project = _in_force(whole), whole.project
     parts = queries.milestones(contract.id)
     columns = [
@@ -101,6 +104,7 @@ def _contract(whole: ProjectPage) -> Document:
 
 
 def _late(contract: Contract) -> str:
+    """Describe the contract's late penalty, or return "" if it has none."""
     if not contract.penalty:
         return ""
     return str(
@@ -113,6 +117,7 @@ def _late(contract: Contract) -> str:
 
 
 def _varied(contract: Contract) -> list[Data]:
+    """Return the printed table of a contract's effective variations, or an empty list if there are none."""
     done = queries.effective(contract.id)
     if not done:
         return []
@@ -127,6 +132,7 @@ def _varied(contract: Contract) -> list[Data]:
 
 
 def _acceptance(whole: ProjectPage) -> Document:
+    """Build the printable blank acceptance checklist for a project."""
     contract, project = _in_force(whole), whole.project
     titles = [m.title for m in queries.milestones(contract.id)]
     items = [_(look.text) for look in acceptance_rules.listed(project.kind, titles)]
@@ -152,6 +158,7 @@ def _acceptance(whole: ProjectPage) -> Document:
 
 
 def _at(whole: ProjectPage, contract: Contract) -> datetime:
+    """Return the checklist's date: when acceptance was requested, or else when the contract was signed."""
     if whole.acceptance:
         return whole.acceptance.requested_at
     return midnight(contract.signed_on, ZONE)

@@ -63,6 +63,7 @@ def overdue(review: WordsReview, office: str, until: datetime, now: datetime) ->
 def _disclose(
     kind: str, sentence: Sentence, review: WordsReview, facts: dict[str, Any], now: datetime
 ) -> None:
+    """Append an entry about a moderation review to the public log."""
     disclose(
         kind,
         sentence,

@@ -12,6 +12,7 @@ from micro_projects.extensions import Base
 
 
 def _one_of(column: str, codes: object) -> str:
+    """Return the SQL condition that restricts `column` to `codes`, for a check constraint."""
     return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
 
 

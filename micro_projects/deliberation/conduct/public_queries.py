@@ -69,6 +69,7 @@ def months(place_id: int) -> dict[str, Month]:
     found: dict[str, Month] = {}
 
     def of(at: datetime) -> Month:
+        """Return the counters for the month containing `at`, creating them if needed."""
         return found.setdefault(month_of(at), Month())
 
     said = select(Contribution.month, func.count()).where(Contribution.place_id == place_id)
@@ -105,6 +106,7 @@ def waiting(place_id: int, now: datetime) -> list[Waiting]:
 
 @built_once
 def _select_waiting(place_id: int, now: datetime) -> Select[str, int, Any]:
+    """Build the query counting a community's pending and overdue reviews per responsible role."""
     late = func.sum(case((WordsReview.due_at <= now, 1), else_=0))
     return (
         select(WordsReview.office, func.count(), late)
@@ -138,6 +140,7 @@ def as_json(by_month: dict[str, Month], pending: Sequence[Waiting]) -> dict[str,
     """Return the monthly, total and pending moderation counts as a JSON-ready dict."""
 
     def counts(month: Month) -> dict[str, object]:
+        """Return one month's moderation counts as a JSON-ready dict."""
         return {
             "said": month.said,
             "reported": month.reported,

@@ -36,10 +36,12 @@ def hidden_of(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], Hidd
 
 
 def _any_of(table: type[WordsReview] | type[Contribution], wanted: Mapping[str, Sequence[int]]):  # type: ignore[no-untyped-def]
+    """Return the SQL condition matching the contributions in `wanted`, which maps each kind to its ids."""
     return or_(*(and_(table.kind == kind, table.said_id.in_(ids)) for kind, ids in wanted.items()))
 
 
 def _why(review: WordsReview, decision: WordsDecision) -> Hidden:
+    """Describe why, when and by which role a contribution was hidden."""
     return Hidden(
         *(review.token, decision.ground, decision.reason, decision.at, decision.office),
         *(review.author_id, review.state),
@@ -67,10 +69,12 @@ def load_moderation_status(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[st
 
 @built_once
 def _standing_of_one(kind: str, ids: Sequence[int]) -> Executable:
+    """Build the moderation status query for contributions of a single kind."""
     return _standing({kind: ids})
 
 
 def _standing(wanted: Mapping[str, Sequence[int]]) -> Executable:
+    """Build the query for the given contributions, each with the review and decision hiding it, if any."""
     return (
         select(Contribution, WordsReview, WordsDecision)
         .outerjoin(

@@ -89,6 +89,7 @@ def _to_next(review: WordsReview, free: queries.Deciders, letter: str, now: date
 
 
 def _open(words: Contribution, said: rules.ContributionText, by: Actor, now: datetime) -> WordsReview:
+    """Create and return a moderation review of a contribution, and notify the role that must decide it."""
     free = queries.deciders(said.path, said, (by.id,), now)
     review = WordsReview(
         token=secrets.token_hex(8),  # letters and digits only: it appears in public log entries
@@ -237,11 +238,13 @@ def may_decide(by: Actor, review: WordsReview, now: datetime) -> bool:
 
 
 def _office_of(by: Actor, review: WordsReview, now: datetime) -> str:
+    """Return the role responsible for the review; raises `Refused` if `by` may not decide it."""
     require(may_decide(by, review, now), rules.NOT_YOURS)
     return review.office
 
 
 def _deciders(review: WordsReview, said: rules.ContributionText, now: datetime) -> queries.Deciders:
+    """Return who may decide the review, excluding its reporters and anyone who has already decided it."""
     before = [row.by_id for row in queries.decisions(review.id).values()]
     said = queries.in_all(review, said)
     return queries.deciders(review.path, said, (*queries.reporters(review.id), *before), now)
@@ -265,6 +268,7 @@ def _write(
     reason: str,
     now: datetime,
 ) -> None:
+    """Store a moderation decision, either the first one or the one on appeal."""
     db.session.add(
         WordsDecision(
             review_id=review.id,
@@ -281,6 +285,7 @@ def _write(
 
 
 def _fit(text: str) -> str:
+    """Return the cleaned text of a reason; raises `Refused` if it is empty or too long."""
     text = clean_paragraphs(text)
     require(text, rules.NO_REASON)
     require(len(text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
@@ -288,4 +293,5 @@ def _fit(text: str) -> str:
 
 
 def _ref(review: WordsReview) -> Subject:
+    """Return the reference that identifies the review in the audit trail."""
     return Subject(MACHINE.kind, review.id)

@@ -64,6 +64,7 @@ def earlier(review: WordsReview, now_said: ContributionText) -> list[str]:
 
 
 def _on_card(review: WordsReview) -> list[str]:
+    """Return the contribution's quotations on the voting card, or an empty list if its kind is never quoted."""
     known = conduct_hooks.list_card_quotations.is_implemented(review.kind)
     return list(conduct_hooks.list_card_quotations(review.kind, review.said_id)) if known else []
 

@@ -54,6 +54,7 @@ def report_post(token: str) -> Any:
     form = ReportForm()
 
     def do(at: datetime) -> None:
+        """Submit the signed-in user's report of the contribution."""
         words = queries.words(token)[0]
         actions.report(get_actor(), words, form.ground.data or "", form.text.data or "", at)
 
@@ -67,6 +68,7 @@ def report_post(token: str) -> Any:
 
 
 def _report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
+    """Render the form for reporting a contribution, with the user's earlier report if there is one."""
     words, said = queries.words(token)
     review = queries.of_words(words.kind, words.said_id)
     mine = queries.my_report(review.id, get_actor().id) if review is not None else None
@@ -98,6 +100,7 @@ def review(token: str) -> Any:
 
 
 def _review_page(review: WordsReview, extra: Any = (), words: str | None = None, **forms: Any) -> str:
+    """Render a moderation review, showing only what the viewer may see; raises `Refused` if they may not see it."""
     actor, at = get_actor_or_none(), now()
     decisions = queries.decisions(review.id)
     was_hidden = False in decisions and decisions[False].outcome == "hide"
@@ -158,10 +161,12 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
 
 
 def _decided(actor: Actor | None, decisions: dict[bool, WordsDecision]) -> bool:
+    """Return whether `actor` made any of the decisions."""
     return actor is not None and any(row.by_id == actor.person_id for row in decisions.values())
 
 
 def _sure(actor: Actor | None) -> Actor:
+    """Return `actor`, asserting that someone is signed in."""
     assert actor is not None, "only somebody who is signed in holds an office"
     return actor
 
@@ -189,6 +194,7 @@ def decide(token: str) -> Any:
     form = DecideForm()
 
     def do(row: WordsReview, at: datetime) -> None:
+        """Hide or keep the contribution, unless it was edited after the page was loaded."""
         require_unchanged(queries.said(row.kind, row.said_id).edition)
         hide = form.outcome.data == "hide"
         actions.decide(get_actor(), row, hide, form.ground.data or "", form.reason.data or "", at)
@@ -217,6 +223,7 @@ def decide_appeal(token: str) -> Any:
     form = DecideAppealForm()
 
     def do(row: WordsReview, at: datetime) -> None:
+        """Record the submitted decision on the appeal."""
         actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", form.reason.data or "", at)
 
     return _step(token, "decide_appeal", form, do, publish)
@@ -269,4 +276,5 @@ def public_json(place: str) -> Any:
 
 
 def _instant(at: datetime) -> str:
+    """Format a time as ISO 8601, to the second."""
     return at.isoformat(timespec="seconds")

@@ -82,6 +82,7 @@ def results() -> Iterator[Finding]:
 
 
 def _count_of(table: Any, choice: str) -> Any:
+    """Return a subquery, correlated to `Motion`, counting the rows of `table` with this choice."""
     query = select(func.count()).where(table.motion_id == Motion.id, table.choice == choice)
     return query.correlate(Motion).scalar_subquery()
 

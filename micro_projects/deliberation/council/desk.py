@@ -88,6 +88,7 @@ def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
 
 
 def _of_session(line: desk_queries.SessionLine, roles: set[str], now: datetime) -> list[DeskItem]:
+    """Return the tasks that one session creates for a user with these roles."""
     named = {"code": line.code}
     facts = {"session": line.code}
     items = []

@@ -74,6 +74,7 @@ def sessions(actor: Actor, on: date | None = None) -> Sequence[SessionLine]:
 
 @built_once
 def _sessions(actor: Actor, on: date) -> Executable:
+    """Build the query for the actor's unfinished sessions, with the data needed to derive their tasks."""
     drawn = (
         select(func.count())
         .where(
@@ -191,6 +192,7 @@ def requirements(actor: Actor) -> Sequence[RequirementLine]:
 
 @built_once
 def _requirements(actor: Actor) -> Executable:
+    """Build the query for open or unmet session petitions in the actor's areas, and whether the actor signed each."""
     signed = exists().where(
         RequirementSignature.requirement_id == Requirement.id,
         RequirementSignature.person_id == actor.person_id,

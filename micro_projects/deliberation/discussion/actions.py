@@ -50,6 +50,7 @@ def note_silence(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 
 def _disclose_agenda(cycle: Cycle, msgid: str, words: str, now: datetime) -> None:
+    """Publish the committee's opinion on the agenda in the public log; empty `words` means it gave none."""
     disclose_about(
         cycle,
         "deliberation.agenda_opinion",

@@ -104,6 +104,7 @@ def post_d2(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datet
 def _post(
     rows: Sequence[Proposal], motions: dict[int, Motion], session: IsSubject, by: Actor, now: datetime
 ) -> None:
+    """Post the deliberation notice D2 for the proposals that a session decided, with the votes on each."""
     cycle = proposals.cycle_of(rows[0])
     facts = disclosed_facts([p.id for p in rows])
     few = sum(motions[p.id].choice == "to_residents" for p in rows)
@@ -182,6 +183,7 @@ def _card(card: Any) -> dict[str, Any]:
         return {}
 
     def lines(side: Sequence[Any]) -> list[dict[str, Any]]:
+        """Return the public log facts for one side's statements: text, author and agreement counts."""
         return [
             {
                 "text": own_parts.mark_user_text(one.text),
@@ -217,4 +219,5 @@ def _opinions(known: dict[int, InForce]) -> dict[int, list[dict[str, object]]]:
 
 
 def _price(opinion: Any) -> int | None:
+    """Return the opinion's price in fen, or None if there is no opinion or price."""
     return opinion.price.fen if opinion is not None and opinion.price is not None else None

@@ -46,6 +46,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _questions(actor: Actor, now: datetime) -> list[DeskItem]:
+    """Return the actor's tasks for questions they must answer."""
     items = []
     for question, title in question_queries.owed_by(actor, MOST):
         late = days_late(question.answer_by, now)
@@ -58,6 +59,7 @@ def _questions(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _visits(actor: Actor, now: datetime) -> list[DeskItem]:
+    """Return the actor's tasks for site visits that still need a report."""
     items = []
     for visit, title in visit_queries.owed_by(actor, now, MOST):
         late = days_late(visit.report_due_at, now)
@@ -70,6 +72,7 @@ def _visits(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _opinions(actor: Actor, now: datetime) -> list[DeskItem]:
+    """Return the actor's tasks to give a professional opinion, or to commission a quotation when one is overdue."""
     working_days = calendar()
     items = []
     awaited = opinion_queries.awaited_below(actor.paths("officer", "moderator"), actor.id)
@@ -85,6 +88,7 @@ def _opinions(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _agendas(actor: Actor, now: datetime) -> list[DeskItem]:
+    """Return the actor's tasks to give the committee's opinion on a cycle's agenda before its deadline."""
     own = in_or_below(SubjectRow.path, actor.paths("committee"))
     items = []
     for cycle_id, since in db.session.execute(due_queries.select_without_agenda_opinion().where(own)).all():
@@ -97,6 +101,7 @@ def _agendas(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _merges(actor: Actor) -> list[DeskItem]:
+    """Return the actor's tasks for merge offers awaiting their answer."""
     query = (
         select(Merge.token, Merge.due_at, Proposal.title)
         .join(MergePart, MergePart.merge_id == Merge.id)

@@ -105,6 +105,7 @@ def glance(proposal: Proposal, now: datetime) -> Glance:
 
 @built_once
 def _glance(now: datetime, proposal_id: int, cycle_id: int) -> Executable:
+    """Build one union query for a proposal's discussion counts, opinions, conditions, D2 date and site visits."""
     ids = [proposal_id]
     return union_all(
         _summary(proposal_id),
@@ -117,6 +118,7 @@ def _glance(now: datetime, proposal_id: int, cycle_id: int) -> Executable:
 
 
 def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the union branch with a proposal's comment and question counts, next answer deadline and merge offer."""
     said = select(func.count()).where(Comment.proposal_id == Proposal.id)
     asked = select(func.count()).where(Question.proposal_id == Proposal.id)
     answered = exists().where(Answer.question_id == Question.id).correlate(Question)
@@ -152,6 +154,7 @@ def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def _opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the union branch with the proposal's latest opinion of each kind."""
     newest = select(func.max(Opinion.id)).where(Opinion.proposal_id == proposal_id).group_by(Opinion.kind)
     return (
         select(
@@ -179,6 +182,7 @@ def legality_rows(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def _first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the union branch with the time of the cycle's first D2 notice and the latest calendar version."""
     first = func.min(Notice.posted_at)
     calendar = select(func.coalesce(func.max(CalendarVersion.id), 0)).scalar_subquery()
     row = condition_rows.columns(cast(proposal_id, Integer), literal("D2"), at=first, version=calendar)
@@ -186,7 +190,10 @@ def _first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def _visits(proposal_id: int, now: datetime) -> list[Select[*tuple[Any, ...]]]:
+    """Build the union branches for a proposal's site visits: number reported, next, unreported and report due."""
+
     def row(kind: str, **given: Any) -> Select[*tuple[Any, ...]]:
+        """Build one site visit branch of the union, labelled "visit/<kind>"."""
         what = condition_rows.columns(cast(proposal_id, Integer), literal(f"visit/{kind}"), **given)
         return select(*what).where(SiteVisit.proposal_id == proposal_id)
 

@@ -62,5 +62,6 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
 
 
 def _may_record(actor: Actor | None, proposal: Proposal) -> bool:
+    """Return whether the actor may record ballot conditions for the proposal in its current state."""
     recording = proposal.state in condition_rules.OPEN
     return recording and may(actor, "proposal.condition", proposal.place_id, proposal.path)

@@ -40,6 +40,7 @@ def agenda_opinion_post(place: str, year: int) -> Any:
 
 
 def _agenda_page(place: str, year: int, form: AgendaForm, extra: Any = ()) -> str:
+    """Render the committee's opinion on a cycle's agenda, with the form while it can still be given."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     since = queries.agenda_since(cycle.id)
     until = places.due_after(since, rules.AGENDA_DAYS) if since else None

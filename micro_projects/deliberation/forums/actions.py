@@ -120,6 +120,7 @@ def open_cycle_of(about: Proposal | None) -> Cycle | None:
 
 
 def _require_whole(plan: Plan, now: datetime, pack: Pack) -> None:
+    """Raise `Refused` unless the forum plan is complete, consistent and gives enough advance notice."""
     known = (
         plan.form in rules.FORMS,
         plan.chosen in rules.CHOSEN,
@@ -175,12 +176,14 @@ def new_participant(
 
 
 def _tell_authors(forum: Forum, told: Sentence, now: datetime, *, at_once: bool = False) -> None:
+    """Notify the people interested in the proposal that the forum is about, if there is one."""
     if forum.about_id is not None and journal_hooks.find_interested_people.is_implemented("proposal"):
         authors = sorted(journal_hooks.find_interested_people("proposal", forum.about_id))
         inbox.send_notification(authors, told, url(forum), now, at_once=at_once)
 
 
 def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
+    """Announce a new forum in the public log and notify those interested in its proposal."""
     starts = {"moment": forum.starts_at.isoformat()}
     _tell_authors(forum, Sentence(notifications.ABOUT_YOURS, {"at": starts, "venue": forum.venue}), now)
     facts: dict[str, Any] = {
@@ -212,6 +215,7 @@ def cancel(by: Actor, forum: Forum, reason: str, now: datetime) -> None:
 
 
 def _end(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
+    """Cancel a forum with the transition `act`, notify those concerned and publish the reason."""
     forum.cancelled_reason = reason
     journal.apply_transition(forum, rules.FORUM, act, by=by, at=now)
     coming = now < forum.starts_at
@@ -243,6 +247,7 @@ def hold(by: Actor, forum: Forum, now: datetime) -> None:
 
 
 def _over(by: Actor, forum: Forum, now: datetime) -> None:
+    """Mark a forum as held, set the feedback deadline, notify the responsible role and publish the points raised."""
     until = places.due_after(now, forum.feedback_days)
     forum.held_at, forum.feedback_due_at = now, until
     journal.apply_transition(forum, rules.FORUM, "hold", by=by, at=now)

@@ -39,6 +39,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 @built_once
 def _running(actor: Actor) -> Executable:
+    """Build the query for unfinished forums in the actor's areas, and whether each has sign-ups to confirm."""
     return (
         select(Forum, _to_confirm())
         .join(SubjectRow, SubjectRow.id == Forum.id)
@@ -53,6 +54,7 @@ def _running(actor: Actor) -> Executable:
 
 @built_once
 def _asking(person_id: int, now: datetime) -> Executable:
+    """Build the query for upcoming forums for which the person was drawn and has not replied."""
     return (
         select(SubjectRow.code, ForumParticipant.reply_until)
         .join(Forum, Forum.id == SubjectRow.id)
@@ -67,11 +69,13 @@ def _asking(person_id: int, now: datetime) -> Executable:
 
 
 def _to_confirm() -> ColumnElement[bool]:
+    """Return the SQL condition that a forum for affected residents has unconfirmed sign-ups."""
     waiting = exists().where(ForumParticipant.forum_id == Forum.id, ForumParticipant.state == "asked")
     return waiting.correlate(Forum) & (Forum.chosen == "affected")
 
 
 def _of(forum: Forum, unconfirmed: bool, actor: Actor, now: datetime) -> list[DeskItem]:
+    """Return the tasks that one forum creates for the actor."""
     named, facts = {"code": forum.code}, {"forum": forum.code}
     if forum.state == "held":
         owes = actor.holds(frozenset({forum.responsible}), forum.path)

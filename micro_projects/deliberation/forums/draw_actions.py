@@ -111,6 +111,7 @@ def prepare(
 
 
 def _cell(one: queries.Listed, dimensions: Sequence[str]) -> Cell:
+    """Return a candidate's stratum: their category in each of the dimensions (grid, age, sex)."""
     known = {"grid": one.grid, "age": one.age_band, "sex": one.sex}
     return tuple(known[d] or draw_rules.UNKNOWN for d in dimensions)
 

@@ -181,12 +181,14 @@ def _fits(
 
 
 def _count(chosen: Sequence[str], cells: Mapping[str, Cell], at: int, category: str) -> int:
+    """Count the chosen candidates who are in `category` on the dimension with index `at`."""
     return sum(cells[c][at] == category for c in chosen)
 
 
 def _unmet(
     chosen: Sequence[str], cells: Mapping[str, Cell], dimensions: Sequence[str], limits: Sequence[Quota]
 ) -> tuple[Quota, ...]:
+    """Return the quotas whose minimum the chosen candidates do not reach."""
     return tuple(q for q in limits if _count(chosen, cells, dimensions.index(q.by), q.category) < q.least)
 
 

@@ -89,6 +89,7 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
 
 
 def _named(who: str) -> str:
+    """Translate a label into the current language."""
     from flask_babel import gettext
 
     return str(gettext(who))

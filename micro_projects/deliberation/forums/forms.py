@@ -34,6 +34,7 @@ MOMENT = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
 
 
 def _choices(table: dict[str, str]) -> list[SelectChoice]:
+    """Turn a code-to-label mapping into lazily translated select choices."""
     return [SelectChoice(key, _l(word)) for key, word in table.items()]
 
 
@@ -102,6 +103,7 @@ class Call(Form):
 
 
 def _lines(text: str | None) -> list[str]:
+    """Return the non-blank lines of the text, stripped."""
     return [line.strip() for line in (text or "").splitlines() if line.strip()]
 
 

@@ -52,6 +52,7 @@ def silent(now: datetime) -> Iterator[Due]:
 
 
 def _lineup(due: Due) -> draw_actions.Lineup | None:
+    """Load the draw line-up of the forum that the job's participant belongs to, or None if it has none."""
     row = db.session.get_one(ForumParticipant, int(due.key))
     return draw_actions.lineup(db.session.get_one(Forum, row.forum_id))
 

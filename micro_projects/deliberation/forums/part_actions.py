@@ -118,6 +118,9 @@ def check_in(by: Actor, forum: Forum, row: ForumParticipant, now: datetime) -> N
 
 
 def _who_leaves(by: Actor, forum: Forum, participant_id: int) -> int:
+    """Return the id of the person withdrawing: `by`, or the given participant when a community worker acts for
+    them.
+    """
     if not participant_id:
         return by.id
     require(by.holds(frozenset({"worker"}), forum.path), refusals.NOT_MINE)

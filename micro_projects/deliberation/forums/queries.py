@@ -69,6 +69,7 @@ def forum(code: str) -> Forum:
 
 
 def _joined(query: Any) -> Any:
+    """Join a forum query to its subject row and load that row eagerly."""
     return query.join(SubjectRow, SubjectRow.id == Forum.id).options(contains_eager(Forum.subject))
 
 
@@ -91,6 +92,7 @@ def coming(path: str) -> Sequence[Forum]:
 
 @built_once
 def _coming(path: str) -> Select[Forum]:
+    """Build the query for upcoming forums in or below an area, soonest first."""
     query: Select[Forum] = _joined(select(Forum))
     below = starts_with(SubjectRow.path, path)
     return query.where(below, Forum.state.in_(COMING)).order_by(Forum.starts_at)
@@ -103,6 +105,7 @@ def about(subject_id: int) -> Sequence[Forum]:
 
 @built_once
 def _about(subject_id: int) -> Select[Forum]:
+    """Build the query for the forums about a subject, oldest first."""
     query: Select[Forum] = _joined(select(Forum))
     return query.where(Forum.about_id == subject_id).order_by(Forum.id)
 
@@ -221,6 +224,7 @@ def asked(forum_id: int) -> list[Asked]:
 
 @built_once
 def _asked(forum_id: int) -> Select[int | None, str, str]:
+    """Build the query for the person id, code and state of each of a forum's participants."""
     query = select(ForumParticipant.person_id, ForumParticipant.code, ForumParticipant.state)
     return query.where(ForumParticipant.forum_id == forum_id).order_by(ForumParticipant.id)
 

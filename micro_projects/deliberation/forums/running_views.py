@@ -41,6 +41,7 @@ def run(code: str) -> Any:
 
 
 def _run(code: str, extra: list[str] | None = None, **forms: Any) -> str:
+    """Render the page for running a forum; raises `Refused` without permission."""
     one = queries.page(code)
     require(may(get_actor(), "forum.open", one.place.id, one.place.path), NOT_ALLOWED)
     rows = queries.numbered(one.forum.id)
@@ -63,6 +64,7 @@ def _run(code: str, extra: list[str] | None = None, **forms: Any) -> str:
 
 
 def _back(code: str) -> Any:
+    """Redirect to the page for running the forum."""
     return redirect(url_for("forums.run", code=code), 303)
 
 
@@ -111,6 +113,7 @@ def check_in(code: str, number: int) -> Any:
 
 
 def _row(code: str, number: int) -> tuple[Forum, ForumParticipant]:
+    """Return a forum and one of its participants; raises `Refused` if there is no such participant."""
     forum = queries.forum(code)
     return forum, require_found(queries.participant(forum.id, number), refusals.NOT_TAKING_PART)
 
@@ -162,6 +165,7 @@ def feedback(code: str) -> Any:
 
 
 def _feedback(code: str, extra: list[str] | None = None) -> str:
+    """Render the form for feedback on a forum's points; raises `Refused` unless the user has the responsible role."""
     one = queries.page(code)
     own = one.forum
     require(get_actor().holds(frozenset({own.responsible}), own.path), NOT_ALLOWED)
@@ -206,6 +210,7 @@ def sign_in_sheet(code: str) -> Any:
 
 
 def _sheet(code: str) -> Document:
+    """Build the printable sign-in sheet for a forum."""
     one = queries.page(code)
     forum = one.forum
     rows = [

@@ -47,12 +47,14 @@ def call(place: str) -> Any:
 
 
 def _own(place: str) -> Place:
+    """Return the community with this code; raises `Refused` unless the user may call forums there."""
     community = places.community(place)
     require(may(get_actor(), "forum.call", community.id, community.path), NOT_ALLOWED)
     return community
 
 
 def _call(community: Place, form: Call, extra: list[str] | None = None) -> str:
+    """Render the form for calling a forum."""
     pack = cycles.pack_of(community.id)
     own = (
         actions.open_cycle_of(queries.proposal_of(community.id, form.about.data)) if form.about.data else None
@@ -78,6 +80,7 @@ def call_post(place: str) -> Any:
 
 
 def _plan(form: Call) -> actions.Plan:
+    """Build a forum plan from the submitted form."""
     return actions.Plan(
         form=form.form.data,
         topic=form.topic.data,

@@ -113,6 +113,7 @@ def say(
 def _add(
     conversation: Conversation, number: int, words: str, author: int, seed: bool, now: datetime
 ) -> Statement:
+    """Store and return a new statement in a conversation; raises `Refused` if it contains personal numbers."""
     pii.require_no_personal_numbers(words)
     row = Statement(
         conversation_id=conversation.id,
@@ -162,6 +163,7 @@ def _answer(
     answers: Mapping[int, str],
     now: datetime,
 ) -> None:
+    """Record a resident's answers, keyed by statement number, adding them as a participant the first time."""
     _require_open(conversation, now)
     require(set(answers.values()) <= set(rules.VALUES), rules.UNKNOWN_ANSWER)
     ids = queries.ids_of(conversation.id, list(answers))
@@ -208,11 +210,16 @@ def _set(conversation: Conversation, entry_id: int, given: Mapping[int, int]) ->
 
 
 def _require_open(conversation: Conversation, now: datetime) -> None:
+    """Raise `Refused` unless the conversation is open at `now`."""
     open_now = rules.open_now(conversation.state, conversation.opens_at, conversation.closes_at, now)
     require(open_now, rules.NOT_OPEN)
 
 
 def _speaker(by: Actor, conversation: Conversation, entry: RollEntry | None) -> int:
+    """Return the id of the resident contributing: `by`, or the roll entry a community worker acts for.
+
+    Raises `Refused` if that resident is not on the community's roll.
+    """
     if entry is None:
         require(by.roll_entry(conversation.place_id) is not None, rules.NOT_LISTED)
         return by.id

@@ -58,6 +58,7 @@ def answering(code: str) -> Any:
 
 
 def _skipped() -> list[int]:
+    """Return the most recently skipped statement numbers, from the request's `skip` parameter."""
     typed = request.values.get("skip", "", type=str)[:400].split(",")
     return [n for one in typed if (n := parse_integer(one))][-MOST_SKIPPED:]
 
@@ -89,6 +90,7 @@ def say(code: str) -> Any:
     form = StatementForm()
 
     def do(at: datetime) -> None:
+        """Add the submitted statement to the conversation."""
         c = queries.conversation(code)
         entry = resident(form.resident.data, c.place_id)
         actions.say(get_actor(), c, form.text.data, at, entry=entry)
@@ -108,6 +110,9 @@ def resident(typed: str | None, place_id: int) -> RollEntry | None:
 
 
 def _saying_page(code: str, form: StatementForm, extra: Any = ()) -> str:
+    """Render the form for adding a statement; raises `Refused` unless the user is on the roll or a community
+    worker.
+    """
     sheet, actor = queries.sheet(code), get_actor()
     c = sheet.conversation
     worker = is_worker(actor, c.path)
@@ -142,6 +147,7 @@ def counter_post(code: str) -> Any:
     form = CounterForm()
 
     def do(at: datetime) -> None:
+        """Record the selected answers on behalf of the resident named in the form."""
         c = queries.conversation(code)
         entry = proposals.entry_typed(form.resident.data, c.place_id)
         actions.answer_for(get_actor(), c, entry, _ticked(), at)
@@ -162,6 +168,7 @@ def _ticked() -> dict[int, str]:
 
 
 def _counter_page(code: str, form: CounterForm, extra: Any = ()) -> str:
+    """Render the assisted service form for entering a resident's answers; raises `Refused` without permission."""
     sheet = queries.sheet(code)
     c = sheet.conversation
     require(may(get_actor(), "conversation.answer_for", c.place_id, c.path), NOT_ALLOWED)

@@ -80,6 +80,7 @@ def _note_clusters(conversation_id: int, clusters: Mapping[int, int | None]) -> 
 
 
 def _keep(conversation_id: int, version: int, found: Result, now: datetime) -> None:
+    """Store a conversation's opinion grouping, replacing the previous one."""
     row = db.session.get(OpinionResult, conversation_id)
     content = results.kept(found)
     if row is None:
@@ -128,6 +129,7 @@ def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime
 
 
 def _url(conversation: Conversation) -> str:
+    """Return the URL path of the conversation's page."""
     return f"/conversations/{conversation.code}"
 
 
@@ -183,6 +185,7 @@ def commitment(conversation_id: int) -> str:
 
 
 def _facts(conversation: Conversation, found: Result) -> dict[str, object]:
+    """Return the public log facts for a conversation's statements and opinion groups."""
     return {
         "conversation": conversation.code,
         "participants": conversation.participants,

@@ -64,6 +64,7 @@ def close(due: Due, now: datetime, found: Result) -> None:
 
 
 def _find_last(due: Due) -> tuple[int, Result]:
+    """Return the version of the conversation's answers and its final opinion grouping."""
     return group_queries.version(int(due.key)), find_last(due)
 
 

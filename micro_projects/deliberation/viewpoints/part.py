@@ -80,6 +80,7 @@ def cards(ids: Sequence[int]) -> dict[int, Card]:
 
 
 def _line(row: argument_queries.Shown) -> Line:
+    """Build an argument's display line, omitting the counts when too few people have rated it."""
     few = row.rank.agree + row.rank.disagree < FEWEST
     return Line(
         row.argument.text,

@@ -164,6 +164,7 @@ def next_statement(waiting: Iterable[Heard], skipped: Collection[int] = ()) -> H
     turn = {number: at for at, number in enumerate(skipped, 1)}
 
     def key(one: Heard) -> tuple[int, int, float, int]:
+        """Return a statement's sort key: its `turn` rank, then fewest answers, then most divisive."""
         answers = one.agree + one.disagree + one.passed
         return (
             turn.get(one.number, 0),
@@ -176,6 +177,7 @@ def next_statement(waiting: Iterable[Heard], skipped: Collection[int] = ()) -> H
 
 
 def _tells(one: Heard) -> float:
+    """Score how divisive a statement is: 1 for an even split with no passes, 0 if unanimous or unanswered."""
     sided = one.agree + one.disagree
     if not sided:
         return 0.0

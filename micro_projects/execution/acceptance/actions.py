@@ -79,6 +79,7 @@ def _begin(
     now: datetime,
     because: str = "",
 ) -> Acceptance:
+    """Create and return the project's next acceptance round; `photos` are the before and after file ids."""
     acceptance = Acceptance(
         project_id=project.id,
         number=queries.next_number(Acceptance, project.id),
@@ -95,12 +96,14 @@ def _begin(
 
 
 def _draw_up_list(project: Project, acceptance: Acceptance, now: datetime) -> None:
+    """Create the acceptance checklist from the project's kind and its contract's milestones."""
     contract = parties.contract_in_force(project)
     titles = [m.title for m in queries.milestones(contract.id)]
     checking.add_items(acceptance, acceptance_rules.listed(project.kind, titles), now)
 
 
 def _ask_to_cosign(project: Project, now: datetime) -> None:
+    """Give the project's supervisors a task to co-sign the acceptance, and notify them."""
     due = places.due_after(now, pack_of(project).inspect_days)
     waiting.open_task(project, "cosign", "supervisor", now, due=due)
     inbox.send_notification(
@@ -141,6 +144,7 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
 def _post(
     by: Actor, project: Project, acceptance: Acceptance, now: datetime, corrects: Notice | None = None
 ) -> None:
+    """Post the acceptance notice E3, optionally as a correction of an earlier one."""
     assert acceptance.in_use_on is not None
     words = build_message(
         ACCEPTED,

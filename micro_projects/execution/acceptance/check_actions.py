@@ -180,6 +180,7 @@ def _turn(
 
 
 def _fail(by: Actor, project: Project, item: CheckItem, fault: Fault, now: datetime) -> None:
+    """Mark a checklist item as failed and give the contractor a task with a rectification deadline."""
     require(fault.text.strip(), refusals.REASON_NEEDED)
     most = pack_of(project).rectify_days
     days = most if fault.days is None else fault.days
@@ -223,6 +224,7 @@ def _go_on(
 def _disclose_faults(
     project: Project, acceptance: Acceptance, failed: Sequence[CheckItem], now: datetime
 ) -> None:
+    """Notify the contractor of the failed checklist items and publish them with reasons and deadlines."""
     contract = parties.contract_in_force(project)
     firm = award_queries.firm_person(contract.contractor_id)
     inbox.send_notification(

@@ -56,6 +56,7 @@ def asking_for_photo(form: Any, item: CheckItem) -> Any:
 
 
 def _days(label: Any = None) -> IntegerField:
+    """Build the optional form field for a rectification deadline of 1 to 60 working days."""
     return IntegerField(
         label or _l("整改期限（工作日）"),
         [Optional(), NumberRange(1, 60, _l("请填写1到60之间的整数。"))],

@@ -31,6 +31,7 @@ def say_impression(code: str) -> Any:
     project, form = queries.project(code), ImpressionForm()
 
     def do(at: datetime) -> None:
+        """Record the resident's feedback on the finished work, with its photo."""
         typed = form.resident.data
         entry = proposals.entry_typed(typed, project.place_id) if typed else None
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)

@@ -77,6 +77,7 @@ def rounds(project_id: int) -> list[Round]:
 
 @built_once
 def _rounds(project_id: int) -> Executable:
+    """Build the query for a project's acceptance rounds with photos and signers' names, newest first."""
     before, after = aliased(File), aliased(File)
     supervisor, officer = aliased(Person), aliased(Person)
     return (
@@ -92,11 +93,13 @@ def _rounds(project_id: int) -> Executable:
 
 @built_once
 def _items(project_id: int) -> Select[CheckItem]:
+    """Build the query for the checklist items of all of a project's acceptance rounds."""
     query = select(CheckItem).join(Acceptance, Acceptance.id == CheckItem.acceptance_id)
     return query.where(Acceptance.project_id == project_id).order_by(CheckItem.number)
 
 
 def _turns(items: Sequence[int]) -> dict[int, list[Turn]]:
+    """Return the history entries of the given checklist items, by item id."""
     made: dict[int, list[Turn]] = {}
     for turn, name, photo in db.session.execute(*_turns_of(items)):
         made.setdefault(turn.item_id, []).append(Turn(turn, name, photo))
@@ -105,6 +108,7 @@ def _turns(items: Sequence[int]) -> dict[int, list[Turn]]:
 
 @built_once
 def _turns_of(items: Sequence[int]) -> Executable:
+    """Build the query for the history entries of the given checklist items, with author names and photos."""
     return (
         select(CheckTurn, Person.public_name, File)
         .join(Person, Person.id == CheckTurn.by_id)
@@ -121,6 +125,7 @@ def item(acceptance_id: int, number: int) -> CheckItem:
 
 @built_once
 def _select_item(acceptance_id: int, number: int) -> Select[CheckItem]:
+    """Build the query for an acceptance's checklist item with this number."""
     return select(CheckItem).where(CheckItem.acceptance_id == acceptance_id, CheckItem.number == number)
 
 
@@ -160,6 +165,7 @@ def impressions(project_id: int, before: int, limit: int) -> list[Heard]:
 
 @built_once
 def _impressions(project_id: int, before: int, limit: int, *, paged: bool) -> Executable:
+    """Build the query for one page of residents' feedback on a project, with photos and replies, newest first."""
     query = (
         select(Impression, Person.public_name, File, ImpressionAnswer)
         .join(Person, Person.id == Impression.author_id)

@@ -83,6 +83,7 @@ def request_acceptance(code: str) -> Any:
     project, form = queries.project(code), RequestAcceptance()
 
     def do(at: Any) -> None:
+        """Store the before and after photos and request acceptance."""
         before = attach_project_file(project, form.before.prepared, form.before_alt.data or "", at)
         after = attach_project_file(project, form.after.prepared, form.after_alt.data or "", at)
         acceptance_actions.request_acceptance(
@@ -103,6 +104,7 @@ def request_acceptance(code: str) -> Any:
 
 
 def _newest(project: Project) -> Acceptance:
+    """Return the project's latest acceptance round; raises `Refused` if there is none."""
     return require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
 
 
@@ -127,6 +129,7 @@ def cosign(code: str) -> Any:
     follow = url_for("projects.fail_item", code=code, number=wrong[0]) if wrong else ""
 
     def do(at: Any) -> None:
+        """Pass the selected checklist items; raises `Refused` if that would overrule a failure recorded meanwhile."""
         if overruled and newest.cosigned_at is None:
             raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
         checking.tick(get_actor(), project, good, at)
@@ -169,6 +172,7 @@ def fail_item(code: str, number: int) -> Any:
 
 
 def _fault(project: Project, form: Any, at: Any) -> Fault:
+    """Store the uploaded photo and return the fault described in the form."""
     photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
     return Fault(form.text.data or "", photo, form.days.data)
 
@@ -183,6 +187,7 @@ def look_again(code: str, number: int) -> Any:
     record_version(f"{item.id} {len(turns)}")
 
     def do(at: Any) -> None:
+        """Pass or fail the checklist item, unless its history changed after the page was loaded."""
         require_unchanged(f"{item.id} {len(acceptance_queries.history(item.id))}")
         fault = _fault(project, form, at)
         if form.passed.data == "yes":
@@ -216,6 +221,7 @@ def mend_item(code: str, number: int) -> Any:
     form = asking_for_photo(MendForm(), item)
 
     def do(at: Any) -> None:
+        """Record the contractor's rectification of the checklist item, with its photo."""
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
         checking.mend(get_actor(), project, number, form.text.data or "", photo, at)
 
@@ -248,6 +254,7 @@ def accept(code: str) -> Any:
         between(form.signed_on, contract.at, now())
 
     def do(at: Any) -> None:
+        """Confirm the acceptance with the submitted handover details."""
         hand_over = HandOver(
             form.maintainer.data, form.signed_by.data, form.signed_on.data, form.in_use_on.data
         )

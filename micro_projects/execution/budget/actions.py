@@ -59,6 +59,7 @@ def _keep(
     top_up_id: int | None = None,
     payment_id: int | None = None,
 ) -> None:
+    """Store budget codes for a cycle's grant, or for the given top-up or payment."""
     db.session.add(
         BudgetCode(
             cycle_id=cycle_id,

@@ -78,6 +78,9 @@ def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
 def _select_of_payment(
     cycle_id: int | None, kind: str, request_id: int, *, released: bool
 ) -> Select[*tuple[Any, ...]]:
+    """Build the query for a payment's budget codes: its own, else those of the same project kind, else the grant's.
+    Released payments do not inherit from other payments.
+    """
     other, paid = get_alias(Project, "other"), get_alias(PaymentRequest, "paid")
     rank = case((BudgetCode.payment_id == request_id, 0), (BudgetCode.payment_id.is_not(None), 1), else_=2)
     alike = false() if released else other.kind == kind

@@ -61,4 +61,5 @@ def typed(item: str, functional: str, economic: str, department: str) -> Codes:
 
 
 def _digits(code: str) -> str:
+    """Normalise full-width characters in a budget code and remove whitespace."""
     return re.sub(r"\s", "", normalize("NFKC", code))

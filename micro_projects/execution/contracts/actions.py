@@ -123,6 +123,7 @@ def require_plan(project: Project, terms: Terms, parts: Sequence[Part]) -> None:
 
 
 def _add_milestones(project: Project, signed: Contract, parts: Sequence[Part], now: datetime) -> None:
+    """Create a contract's milestones, each with a delivery task for the contractor."""
     for number, part in enumerate(parts, 1):
         milestone = Milestone(
             project_id=project.id,
@@ -156,6 +157,7 @@ def _add_milestones(project: Project, signed: Contract, parts: Sequence[Part], n
 
 
 def _disclose(by: Actor, project: Project, signed: Contract, parts: Sequence[Part], now: datetime) -> None:
+    """Post the contract's amount to the ledger and publish its terms and milestones."""
     firm = db.session.get_one(Contractor, signed.contractor_id)
     words = build_message(
         SIGNED,

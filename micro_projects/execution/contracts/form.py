@@ -48,6 +48,7 @@ def _typed(part: Part) -> dict[str, Any]:
 
 
 def _values(of: Part | Terms) -> dict[str, Any]:
+    """Return the dataclass's fields as a shallow dict."""
     return {field.name: getattr(of, field.name) for field in fields(of)}
 
 

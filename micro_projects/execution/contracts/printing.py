@@ -77,6 +77,7 @@ def _kept(pack: Pack) -> str:
 
 
 def _clauses(kind: str, pack: Pack) -> list[str]:
+    """Return the translated standard contract clauses for a project kind under the cycle's rules."""
     own = {
         "service": _("乙方安排有相应资格的人员到场；人员变动要提前告诉社区，服务次数和时长不得减少。"),
         "goods": _("货物应当全新、合格，与报价的品牌和型号一致；开箱时甲方、监督员和乙方都在场。"),

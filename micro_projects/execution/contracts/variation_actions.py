@@ -152,6 +152,7 @@ def obstacle(project: Project, variation: Variation) -> Refused | None:
 
 
 def _known(project: Project, variation: Variation) -> dict[str, object]:
+    """Return the message parameters that describe a variation and its project."""
     return {
         "code": project.code,
         "title": project.title,
@@ -162,6 +163,7 @@ def _known(project: Project, variation: Variation) -> dict[str, object]:
 
 
 def _facts(variation: Variation) -> dict[str, object]:
+    """Return the public log facts for a variation."""
     milestone = _milestone_of(variation)
     return {
         **({"milestone": milestone.number} if milestone else {}),
@@ -213,6 +215,7 @@ def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
 
 
 def _noticed(project: Project, variation: Variation) -> Sentence:
+    """Build the text of a variation's public notice, which differs if the sub-district decided it."""
     by_office = decided_in_office("project.vary", [project.id], variation.proposed_at)
     return build_message(
         NOTICED_BY_OFFICE if by_office else NOTICED,
@@ -222,10 +225,12 @@ def _noticed(project: Project, variation: Variation) -> Sentence:
 
 
 def _milestone_of(variation: Variation) -> Milestone | None:
+    """Return the milestone that the variation changes, or None."""
     return db.session.get_one(Milestone, variation.milestone_id) if variation.milestone_id else None
 
 
 def _require_decided(project: Project, variation: Variation) -> None:
+    """Raise `Refused` if the variation is still waiting for the council's decision."""
     share = f"{pack_of(project).variation / 100:g}"
     require(not variation.waits_for_council, refusals.NEEDS_COUNCIL, share=share)
 
@@ -288,6 +293,7 @@ def lapse(by: Actor, project: Project, variation: Variation, why: str, now: date
 
 
 def _ended(project: Project, variation: Variation, now: datetime) -> None:
+    """Send notifications and publish that a variation ended without taking effect."""
     known = {"code": project.code, "title": project.title, "number": variation.number}
     reason = variation.decided_reason
     words = build_message(REFUSED, **known, reason=reason) if reason else build_message(ENDED, **known)
@@ -304,6 +310,7 @@ def _tell(project: Project, variation: Variation, letter: str, now: datetime) ->
 
 
 def _take_effect(by: Actor, project: Project, variation: Variation, now: datetime) -> None:
+    """Apply a variation to the project's scope, deadlines and ledger, send notifications and publish it."""
     words = build_message(EFFECTIVE, **_known(project, variation))
     _tell(project, variation, VARIED, now)
     if variation.milestone_id is None:

@@ -57,6 +57,7 @@ def contract(code: str) -> Any:
 
 
 def _form(project: Project, basis: Basis | None) -> ContractForm:
+    """Build the contract form, prefilled from the award and quotation if `basis` is given."""
     if basis is None:
         return ContractForm().with_room()
     today, pack = now().astimezone(ZONE).date(), pack_of(project)

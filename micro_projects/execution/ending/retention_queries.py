@@ -54,6 +54,7 @@ def mendings(project_id: int) -> Sequence[tuple[Mending, Contractor]]:
 
 @built_once
 def _select_mendings(project_id: int) -> Select[Mending, Contractor]:
+    """Build the query for a project's repair orders with their contractors."""
     return (
         select(Mending, Contractor)
         .join(Contractor, Contractor.id == Mending.contractor_id)

@@ -174,6 +174,7 @@ def _tell_to_ask(project: Project, until: datetime, now: datetime) -> None:
 
 
 def _open(project: Project) -> Termination:
+    """Return the project's pending termination, not counting a contractor replacement; raises `Refused` if none."""
     made = queries.termination(project.id)
     going = made is not None and made.closed_at is None and made.contract_id is None
     return require_found(made if going else None, refusals.NO_MOTION)
@@ -220,6 +221,7 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
 
 
 def _disclose(by: Actor, project: Project, made: Termination, owed: Money, now: datetime) -> None:
+    """Publish a project's termination, releasing any remaining funds in the ledger."""
     assert made.remainder is not None and made.reclaim is not None
     sums = {"remainder": made.remainder, "reclaim": made.reclaim}
     words = build_message(TERMINATED, code=project.code, title=project.title, **sums)
@@ -249,6 +251,7 @@ def _ask_back(project: Project, made: Termination, reclaim: Money, now: datetime
 
 
 def _drop_rest(by: Actor, project: Project, now: datetime) -> None:
+    """Drop every unverified milestone of the project's current contract."""
     contract = queries.contract(project.id)
     if contract is None:
         return

@@ -137,6 +137,7 @@ def replace(code: str) -> Any:
         form.replace.choices = [SelectChoice("no", _("不更换：合同继续"))]
 
     def do(at: datetime) -> None:
+        """Replace or keep the contractor, unless the proposal changed after the page was loaded."""
         require_unchanged(_with_its_side(queries.termination(project.id)))
         if form.replace.data == "yes":
             replacement_actions.replace(get_actor(), project, at)
@@ -159,6 +160,7 @@ def replace(code: str) -> Any:
 
 
 def _with_its_side(ending: Termination | None) -> str:
+    """Return a page version made of the termination's id and whether the contractor has responded; "" if none."""
     return f"{ending.id} {ending.heard_at is not None}" if ending else ""
 
 
@@ -194,6 +196,7 @@ def record_reclaim(code: str) -> Any:
         lede = _("%(advance)s到账后登记，立即退回出钱的各方并公开。", advance=next(iter(owed.values())))
 
     def do(at: datetime) -> None:
+        """Record the repayment of an advance, unless the advances owed changed after the page was loaded."""
         require_unchanged(str(list(_advances_owed(project))))
         which = form.contract.data if len(owed) > 1 else next(iter(owed), 0)
         if payment_queries.advance_owed(project.id, which):
@@ -259,6 +262,7 @@ def order_mending(code: str) -> Any:
     form.firm.choices = [SelectChoice(firm.id, firm.name) for firm in firms]
 
     def do(at: Any) -> None:
+        """Order the repair of the defect from the selected contractor."""
         firm = next(firm for firm in firms if firm.id == form.firm.data)
         amount, reason = form.amount.data or ZERO, form.reason.data or ""
         retention_actions.order_mending(get_actor(), project, form.defect.data, firm, amount, reason, at)

@@ -52,6 +52,7 @@ def suspended_until(contractor_id: int, now: datetime) -> datetime | None:
 
 @built_once
 def _select_suspended_until(contractor_id: int, now: datetime) -> Select[datetime | None]:
+    """Build the query for the end of a contractor's current suspension (NULL if not suspended)."""
     return select(func.max(Suspension.ends_at)).where(
         Suspension.contractor_id == contractor_id, Suspension.state == "imposed", Suspension.ends_at > now
     )
@@ -113,6 +114,7 @@ def suspensions(contractor_id: int) -> Sequence[tuple[Suspension, Project, Notic
 
 @built_once
 def _select_suspensions(contractor_id: int) -> Select[Suspension, Project, Notice]:
+    """Build the query for a contractor's 20 latest suspensions with their projects and notices."""
     return (
         select(Suspension, Project, Notice)
         .join(Project, Project.id == Suspension.project_id)

@@ -29,6 +29,7 @@ def records(contractor_ids: Collection[int]) -> dict[int, Record]:
 
 @built_once
 def _records(contractor_ids: Sequence[int]) -> Executable:
+    """Build the query for each contractor's performance figures: its id, then the arguments of `_record`."""
     return select(
         Contractor.id,
         _of(select(func.count()).select_from(Contract)),
@@ -123,6 +124,7 @@ def _findings() -> Any:
 
 
 def _record(*counted: Any) -> Record:
+    """Build a contractor's performance record from one row of counts, treating NULL as zero."""
     *numbers, penalty, terminated = counted
     fen = penalty.fen if isinstance(penalty, Money) else int(penalty or 0)
     contracts, replaced, steps, late, returned, failed, findings, answers, solved = (

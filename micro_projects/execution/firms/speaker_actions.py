@@ -188,8 +188,10 @@ def _compared_anew(firm: Contractor, now: datetime) -> list[dict[str, Any]]:
 
 
 def _noted(change: SpeakerChange) -> dict[str, Any]:
+    """Return the audit trail details for a change of a contractor's representative."""
     return {"contractor": change.contractor_id, "person": change.new_id, "place": change.place_id}
 
 
 def _page(firm: Contractor) -> str:
+    """Return the URL path of the contractor's page."""
     return f"/contractors/{firm.credit_code}"

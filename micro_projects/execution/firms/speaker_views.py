@@ -29,6 +29,7 @@ def speaker(credit_code: str) -> Any:
     firm, form, by = award_queries.contractor(credit_code), NameSpeaker(), get_actor()
 
     def page(refused: Refused | None) -> str:
+        """Render the page for changing a contractor's representative, with the actions the user may take."""
         change = firm_queries.open_change(firm.id)
         elsewhere = "officer" in by.roles and not change and firm_queries.office_for(by, firm) is None
         tied = tie_queries.is_tied(by.id, firm.id, now())

@@ -78,6 +78,7 @@ def _post(
     now: datetime,
     corrects: Notice | None = None,
 ) -> Notice:
+    """Post and return notice E7 of a contractor's proposed suspension, optionally correcting an earlier one."""
     months = pack_of(project).suspension_months
     words = build_message(
         NOTICED,
@@ -92,6 +93,7 @@ def _post(
 
 
 def _facts(firm: Contractor, made: Suspension) -> dict[str, Any]:
+    """Return the public log facts naming the contractor and the ground for suspension."""
     return {"contractor": {"credit_code": firm.credit_code, "name": firm.name}, "ground": made.ground}
 
 
@@ -125,4 +127,5 @@ def suspension_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
 
 
 def _move(made: Suspension, act: str, by: Actor, now: datetime) -> None:
+    """Apply the transition `act` to a suspension."""
     apply_transition(made, SUSPENSION, act, by=by, at=now, contractor=made.contractor_id)

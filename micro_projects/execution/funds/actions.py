@@ -86,6 +86,10 @@ def _write(
     voucher_id: int | None,
     stopped: Sequence[MoneyFreeze],
 ) -> dict[str, Any]:
+    """Add one ledger posting and return its public log facts.
+
+    Raises `Refused` if the amount is not positive, the funds are frozen or the balance is too low.
+    """
     credit_kind, debit_kind, amount, own_voucher = move
     require(amount > ZERO, rules.NOTHING_TO_MOVE)
     credit, debit = _account(subject, credit_kind), _account(subject, debit_kind)
@@ -117,6 +121,7 @@ def _write(
 
 
 def _account(subject: SubjectRow, kind: str) -> LedgerAccount:
+    """Return the project's or its cycle's ledger account of this kind, creating it if needed."""
     assert subject.cycle_id is not None
     owner = subject.id if kind in rules.OF_PROJECT else subject.cycle_id
     account = queries.account(owner, kind)
@@ -136,6 +141,7 @@ def _disclose(
     now: datetime,
     facts: Mapping[str, Any],
 ) -> LogEntry:
+    """Record a ledger transaction in the audit trail and publish its postings; return the public log entry."""
     ref = Subject(subject.kind, subject.id)
     journal.write_audit_entry(by, f"funds.{act}", ref, now, postings=[w["number"] for w in written])
     return disclose(
@@ -151,6 +157,7 @@ def _disclose(
 
 
 def _cycle_code(subject: SubjectRow) -> str:
+    """Return the code of the cycle that the subject belongs to."""
     assert subject.cycle_id is not None
     return db.session.get_one(SubjectRow, subject.cycle_id).code
 

@@ -76,6 +76,7 @@ def postings() -> Iterator[Finding]:
 
 
 def _fen(amount: object) -> int:
+    """Return a `Money` or numeric amount as integer fen."""
     return amount.fen if isinstance(amount, Money) else int(amount)  # type: ignore[call-overload]
 
 
@@ -167,6 +168,7 @@ def strikes() -> Iterator[Finding]:
 
 
 def _posted(act: Any, voucher: Any) -> Any:
+    """Return the SQL condition that a posting exists for this transaction type and voucher."""
     query = select(Posting.id).where(Posting.act == act, Posting.voucher_id == voucher)
     return query.exists()
 

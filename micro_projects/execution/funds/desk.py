@@ -25,6 +25,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _freezes(actor: Actor) -> list[DeskItem]:
+    """Return the actor's tasks to confirm freezing or unfreezing funds."""
     found = []
     for row, code, path, year in freezes.waiting():
         thaws = row.state == "thaw_asked"
@@ -37,6 +38,7 @@ def _freezes(actor: Actor) -> list[DeskItem]:
 
 
 def _top_ups(actor: Actor) -> list[DeskItem]:
+    """Return the actor's tasks to confirm top-ups or their reversal."""
     found = []
     for (row, code, path, year), strike in top_ups.to_confirm():
         cycle = {"place": code.rpartition("-")[0], "year": year}

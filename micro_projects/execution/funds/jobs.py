@@ -37,6 +37,7 @@ def months(now: datetime) -> Iterator[Due]:
 
 @lru_cache(maxsize=CYCLES)
 def _months(cycle_id: int, first: datetime, last: datetime, until: datetime) -> tuple[Due, ...]:
+    """Return a statement job for each month from `first` to `last` that has ended by `until`."""
     return tuple(Due(f"{cycle_id}:{start:%Y-%m}", end) for start, end in between(first, last) if end <= until)
 
 

@@ -113,6 +113,7 @@ def terminate(
 
 
 def _rest(project: SubjectRow, owed: Money) -> list[tuple[str, Money]]:
+    """Return the balances of the project's contracted and committed accounts, holding `owed` back from the first."""
     balances = queries.balances(project.id)
     left = balances | {"contracted": balances.get("contracted", ZERO) - owed}
     return [(kind, left[kind]) for kind in ("contracted", "committed") if kind in left]

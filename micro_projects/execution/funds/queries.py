@@ -47,6 +47,7 @@ def account(owner_id: int, kind: str) -> LedgerAccount | None:
 
 @built_once
 def _account(owner_id: int, kind: str) -> Select[LedgerAccount]:
+    """Build the query for an owner's ledger account of this kind, refreshing any copy already loaded."""
     query = select(LedgerAccount).where(LedgerAccount.owner_id == owner_id, LedgerAccount.kind == kind)
     return query.execution_options(populate_existing=True)
 
@@ -58,6 +59,7 @@ def balance(owner_id: int, kind: str) -> Money:
 
 @built_once
 def _balance(owner_id: int, kind: str) -> Select[Money]:
+    """Build the query for the balance of an owner's ledger account of this kind."""
     return select(LedgerAccount.balance).where(LedgerAccount.owner_id == owner_id, LedgerAccount.kind == kind)
 
 
@@ -71,6 +73,7 @@ def allowance_left(cycle_id: int) -> Money:
 
 @built_once
 def _select_allowance_left(cycle_id: int) -> Select[Money, int]:
+    """Build the query for the budget and permitted overshoot of a cycle's latest adopted round."""
     return (
         select(Round.budget, Round.overshoot)
         .join(SubjectRow, SubjectRow.id == Round.id)
@@ -93,6 +96,7 @@ def balances(owner_id: int) -> dict[str, Money]:
 
 @built_once
 def _select_balances(owner_id: int) -> Select[str, Money]:
+    """Build the query for the kind and balance of each of an owner's ledger accounts."""
     return select(LedgerAccount.kind, LedgerAccount.balance).where(LedgerAccount.owner_id == owner_id)
 
 
@@ -103,11 +107,13 @@ def balances_by_kind(cycle_id: int) -> dict[str, Money]:
 
 @built_once
 def _by_kind(cycle_id: int) -> Select[str, Money]:
+    """Build the query for a cycle's total balance per account kind."""
     query = select(LedgerAccount.kind, func.sum(LedgerAccount.balance))
     return query.where(LedgerAccount.cycle_id == cycle_id).group_by(LedgerAccount.kind)
 
 
 def _fen(value: object) -> int:
+    """Return a `Money` or numeric amount as integer fen."""
     return value.fen if isinstance(value, Money) else int(value)  # type: ignore[call-overload]
 
 
@@ -126,6 +132,7 @@ class Line(NamedTuple):
 
 @cache
 def _lines() -> Any:
+    """Build the base query for ledger lines: each posting with its account kinds and subject."""
     debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
     return (
         select(
@@ -168,6 +175,7 @@ def postings(
 
 @built_once
 def _newest(cycle_id: int, limit: int) -> Any:
+    """Build the query for a cycle's latest ledger lines, newest first."""
     return _lines().where(Posting.cycle_id == cycle_id).order_by(Posting.number.desc()).limit(limit)
 
 
@@ -186,6 +194,7 @@ def stretch(cycle_id: int) -> tuple[datetime, datetime] | None:
 
 @built_once
 def _stretch(cycle_id: int) -> Select[datetime, datetime]:
+    """Build the query for the times of a cycle's first and last postings."""
     return select(func.min(Posting.at), func.max(Posting.at)).where(Posting.cycle_id == cycle_id)
 
 
@@ -196,6 +205,7 @@ def next_number(cycle_id: int) -> int:
 
 @built_once
 def _next_number(cycle_id: int) -> Select[int]:
+    """Build the query for the highest posting number used so far in a cycle."""
     return select(func.max(Posting.number)).where(Posting.cycle_id == cycle_id)
 
 
@@ -206,6 +216,7 @@ def total(subject_id: int, *acts: str) -> Money:
 
 @built_once
 def _total(subject_id: int, acts: Sequence[str]) -> Select[Money]:
+    """Build the query for the sum of a subject's postings of the given transaction types."""
     return select(func.sum(Posting.amount)).where(Posting.subject_id == subject_id, Posting.act.in_(acts))
 
 
@@ -222,6 +233,7 @@ def newest_posting(now: datetime) -> int | None:
 
 @built_once
 def _newest_posting(now: datetime) -> Select[int]:
+    """Build the query for the id of the latest posting before `now`."""
     return select(Posting.id).where(Posting.at < now).order_by(Posting.id.desc()).limit(1)
 
 
@@ -232,6 +244,7 @@ def months(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
 
 @built_once
 def _months(now: datetime) -> Select[int, datetime | None, datetime]:
+    """Build the query for the times of each cycle's first and last postings before `now`."""
     first, last = (
         select(end(Posting.at)).where(Posting.cycle_id == Cycle.id, Posting.at < now).scalar_subquery()
         for end in (func.min, func.max)
@@ -272,6 +285,11 @@ def has_rest(cycle_id: int) -> bool:
 
 @built_once
 def _rests() -> Select[int, int, datetime | None]:
+    """Build the query for cycles with leftover reserved funds that can be released.
+
+    Rows are (cycle id, id of the reserving posting, time the hold ended); frozen cycles and those with waiting
+    proposals are left out.
+    """
     any_ = aliased(Posting)
     last = (
         select(func.max(any_.id))
@@ -340,6 +358,7 @@ def promised(cycle_id: int) -> Money:
 
 
 def _resolved(cycle_id: int, *states: str) -> Money:
+    """Return the total cost of a cycle's proposals in the given states, as priced in each one's latest round."""
     query = select(Proposal.id, RoundProject.cost).join(RoundProject, RoundProject.proposal_id == Proposal.id)
     query = query.join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.state.in_(states))

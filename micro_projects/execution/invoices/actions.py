@@ -39,6 +39,9 @@ def keep(request: PaymentRequest, firm: Contractor, details: Details, now: datet
 
 
 def _require_fitting(request: PaymentRequest, firm: Contractor, details: Details, now: datetime) -> None:
+    """Raise `Refused` if the invoice does not match the contractor and request, or predates the award or repair
+    order.
+    """
     whose = (firm.name, firm.credit_code)
     rules.compare(details, whose, request.invoice_number, request.amount, now.astimezone(ZONE).date())
     awarded = queries.awarded_at(request).astimezone(ZONE).date()

@@ -27,6 +27,7 @@ class InvoiceCorrection(Base):
 
 
 def _newest(column: Any, payment_id: Any) -> Any:
+    """Return a subquery for `column` of a payment's latest invoice correction."""
     query = (
         select(column).where(InvoiceCorrection.payment_id == payment_id).correlate_except(InvoiceCorrection)
     )

@@ -42,6 +42,7 @@ def of(request: PaymentRequest) -> Known:
 
 @built_once
 def _select_of(request_id: int) -> Select[Invoice, File]:
+    """Build the query for a payment request's invoice details and file; either may be NULL."""
     return (
         select(Invoice, File)
         .select_from(PaymentRequest)

@@ -91,6 +91,7 @@ def read(body: bytes) -> tuple[Said, bytes]:
 
 
 def _listed(parts: ZipFile) -> list[ZipInfo]:
+    """Return the archive's entries; raises `Refused` if there are more than `MOST_PARTS`."""
     listed = parts.infolist()
     require(len(listed) <= MOST_PARTS, NOT_AN_INVOICE)
     return listed
@@ -128,6 +129,10 @@ def _of_package(parts: ZipFile) -> tuple[Said, bytes]:
 
 
 def _of_ofd(parts: ZipFile) -> Said:
+    """Extract the invoice fields from an OFD archive's embedded XML, or else from its tagged page text.
+
+    Raises `Refused` if it is not an invoice or is a credit note.
+    """
     listed = _listed(parts)
     original = next((one for one in listed if one.filename.endswith("/original_invoice.xml")), None)
     if original is not None:
@@ -159,10 +164,12 @@ def _of_ofd(parts: ZipFile) -> Said:
 
 
 def _codes(text: Element) -> Iterator[str]:
+    """Yield the text fragments of an OFD text object."""
     return (one.text for one in text.all("TextCode"))
 
 
 def _every(element: Element) -> Iterator[Element]:
+    """Yield the element and all its descendants in document order, without recursion."""
     waiting = [element]
     while waiting:
         one = waiting.pop()

@@ -49,6 +49,7 @@ def correct_invoice(code: str, number: int) -> Any:
     request = projects.payment(project.id, number)
 
     def do(at: datetime) -> None:
+        """Correct the invoice's date and tax with the submitted values."""
         details = Details(form.issued_on.data, form.tax.data or ZERO)
         actions.correct(get_actor(), project, request, details, form.reason.data or "", at)
 

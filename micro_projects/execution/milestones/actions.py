@@ -135,6 +135,7 @@ def verify(
 
 
 def _tell_to_ask(project: Project, milestone: Milestone, now: datetime) -> None:
+    """Notify the contractor that payment for the milestone may be requested, if anything is payable."""
     amount = payment_conditions.payable_now(project, milestone, now)
     if amount > ZERO:
         words = build_message(MAY_ASK, title=project.title, milestone=milestone.title, amount=amount)
@@ -145,6 +146,7 @@ def _tell_to_ask(project: Project, milestone: Milestone, now: datetime) -> None:
 def _check(
     by: Actor, milestone: Milestone, kind: str, passed: bool, text: str, file_id: int | None, now: datetime
 ) -> None:
+    """Store the result of a milestone's inspection or verification."""
     db.session.add(
         MilestoneCheck(
             milestone_id=milestone.id,
@@ -161,6 +163,7 @@ def _check(
 def _return(
     by: Actor, project: Project, milestone: Milestone, reason: str, untrue: bool, now: datetime
 ) -> None:
+    """Send a milestone back to the contractor and publish why; suspend the project if the evidence was false."""
     apply_transition(milestone, MILESTONE, "return", by=by, at=now, project=project.id)
     waiting.open_task(
         project,

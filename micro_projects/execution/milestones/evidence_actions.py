@@ -69,6 +69,9 @@ def withdraw(by: Actor, project: Project, milestone: Milestone, token: str, now:
 
 
 def _permit(by: Actor, project: Project, milestone: Milestone) -> None:
+    """Raise `Refused` unless `by` represents the contractor, work is under way and the milestone is not yet
+    submitted.
+    """
     permit(by, "project.deliver", project.place_id, project.path)
     parties.require_contractor(by, project)
     require(project.state == "executing", refusals.NOT_RUNNING)

@@ -56,6 +56,7 @@ def add_file(code: str, number: int) -> Any:
     require_theirs(project, "project.deliver")
 
     def page(refused: Refused | None) -> str:
+        """Render the form for uploading an evidence file, with any error."""
         return render_template(
             "execution/milestones/add_file.html",
             project=project,
@@ -66,6 +67,7 @@ def add_file(code: str, number: int) -> Any:
         )
 
     def do(at: datetime) -> None:
+        """Attach the uploaded file to the milestone's evidence."""
         assert form.file.prepared is not None  # The field is required.
         added = (form.alt.data or "", form.file.told, form.spot.data)
         milestone_evidence_actions.add(get_actor(), project, one, form.file.prepared, *added, at)

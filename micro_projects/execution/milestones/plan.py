@@ -83,9 +83,11 @@ def plan(contract: Contract, milestones: Sequence[Milestone], now: datetime) -> 
     length = (ends - begins).days
 
     def at(day: date) -> float:
+        """Return a date's position on the timeline, clamped to 0-100 percent."""
         return round(100 * min(max((day - begins).days, 0), length) / length, 2)
 
     def stretch(since: date, until: date) -> Stretch | None:
+        """Return the timeline bar between two dates, or None if the period is empty."""
         return Stretch(at(since), round(at(until) - at(since), 2)) if until > since else None
 
     rows, before = [], begins

@@ -73,6 +73,7 @@ def shown(milestone_id: int) -> Sequence[Shown]:
 
 @built_once
 def _attached(milestone_id: int) -> Select[EvidenceFile, File]:
+    """Build the query for the files submitted as a milestone's evidence."""
     return (
         select(EvidenceFile, File)
         .join(File, File.id == EvidenceFile.file_id)
@@ -83,6 +84,7 @@ def _attached(milestone_id: int) -> Select[EvidenceFile, File]:
 
 @built_once
 def _evidence(milestone_id: int) -> Select[Evidence, str]:
+    """Build the query for a milestone's evidence submissions with their submitters' names."""
     return (
         select(Evidence, Person.public_name)
         .join(Person, Person.id == Evidence.by_id)
@@ -92,6 +94,7 @@ def _evidence(milestone_id: int) -> Select[Evidence, str]:
 
 @built_once
 def _checks(milestone_id: int) -> Select[MilestoneCheck, str, File]:
+    """Build the query for a milestone's inspections and verifications, with names and photos."""
     return (
         select(MilestoneCheck, Person.public_name, File)
         .join(Person, Person.id == MilestoneCheck.by_id)
@@ -110,6 +113,7 @@ def handed_in(milestone_id: int) -> int:
 
 @built_once
 def _select_handed_in(milestone_id: int) -> Select[int]:
+    """Build the query counting evidence submissions for this milestone number across the project's contracts."""
     this = get_alias(Milestone, "this")
     query = (
         select(func.count())
@@ -131,6 +135,7 @@ def fingerprints(milestone_id: int) -> dict[str, list[str]]:
 
 @built_once
 def _select_fingerprints(milestone_id: int) -> Select[File]:
+    """Build the query for the files of a milestone's latest evidence submission."""
     last = select(func.max(Evidence.id)).where(Evidence.milestone_id == milestone_id).scalar_subquery()
     query = (
         select(File)
@@ -166,6 +171,7 @@ def used_before(attached: Iterable[Attached]) -> Mapping[int, Use]:
 
 @built_once
 def _select_used_before(hashes: Sequence[bytes]) -> Select[int, bytes, str, str, int, str]:
+    """Build the query for submitted evidence files with these hashes, with each one's project and milestone."""
     return (
         select(File.id, File.sha256, SubjectRow.code, Project.title, Milestone.number, Milestone.title)
         .join(EvidenceFile, EvidenceFile.file_id == File.id)

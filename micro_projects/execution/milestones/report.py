@@ -77,10 +77,12 @@ def report(month: Month) -> Sentence:
 
 
 def _names(milestones: Sequence[Milestone]) -> dict[str, list[str]]:
+    """Return the milestones' quoted titles as a list parameter for a message."""
     return {"names": [f"“{m.title}”" for m in milestones]}
 
 
 def _work(month: Month) -> Iterator[Sentence]:
+    """Yield the sentences on the month's progress: milestones verified or submitted, a pause or a missing report."""
     done = [m for m in month.milestones if m.verified_at and month.since <= m.verified_at < month.until]
     shown = [m for m in month.milestones if m.state in ("delivered", "inspected")]
     if done:
@@ -97,6 +99,7 @@ def _work(month: Month) -> Iterator[Sentence]:
 
 
 def _late(month: Month) -> Iterator[Sentence]:
+    """Yield a sentence for each of up to `MOST_LATE` overdue tasks, then one counting the rest."""
     for wait in month.late[:MOST_LATE]:
         what = build_message(rules.WAITS[wait.what], title=wait.title)
         holder = build_message(rules.HOLDERS[rules.held_by(wait.what, wait.holder)])
@@ -106,6 +109,7 @@ def _late(month: Month) -> Iterator[Sentence]:
 
 
 def _money(month: Month) -> Sentence:
+    """Return the sentence on payments made this month and so far."""
     sums = {"paid": month.paid, "contract": month.bound}
     return (
         build_message(PAID, now=month.paid_now, **sums) if month.paid_now else build_message(NOT_PAID, **sums)
@@ -113,6 +117,7 @@ def _money(month: Month) -> Sentence:
 
 
 def _next(month: Month) -> Iterator[Sentence]:
+    """Yield the sentence on what comes next: the project's current stage, its next milestone or acceptance."""
     late = {wait.ref_id for wait in month.late if wait.what == "deliver"}
     ahead = next((m for m in month.milestones if m.state == "planned" and m.id not in late), None)
     if month.project.state in IN_STATE:

@@ -114,12 +114,14 @@ def verify(code: str, number: int) -> Any:
 
 
 def _check(code: str, number: int, name: str) -> Any:
+    """Show or process the form for checking a milestone; `name` is "inspect" or "verify"."""
     project, form = queries.project(code), Inspect() if name == "inspect" else Check()
     one = queries.milestone(project.id, number)
     record_version(evidence_queries.handed_in(one.id))
     shown = evidence_queries.shown(one.id)
 
     def do(at: Any) -> None:
+        """Record the inspection or verification, unless evidence was submitted after the page was loaded."""
         require_unchanged(evidence_queries.handed_in(one.id))
         said = (form.passed.data == "yes", form.text.data or "", at)
         if name == "verify":
@@ -155,6 +157,7 @@ def vary(code: str) -> Any:
     form.milestone.choices = [SelectChoice(m.id, f"{m.number}. {m.title}") for m in milestones.values()]
 
     def do(at: Any) -> None:
+        """Propose the variation described in the form."""
         sign = {"more": 1, "less": -1, "same": 0}[form.direction.data]
         amount = (form.amount.data or ZERO) * sign
         one = milestones[form.milestone.data]

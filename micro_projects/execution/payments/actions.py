@@ -219,6 +219,7 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
 
 
 def _pay(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
+    """Post a released payment to the ledger and publish it with who verified and released it."""
     names = people.names([request.verified_by or 0, by.id])
     three = {"requested": request.requested_by, "verified": request.verified_by, "released": by.id}
     facts = {

@@ -117,6 +117,7 @@ def paid_back(project_id: int, at: datetime, amount: Money) -> Contract:
 
 
 def _back_at(contract: Contract) -> datetime | None:
+    """Return when the contract's unearned advance was repaid, or None if it has not been."""
     if contract.ended_at:
         owed = db.session.get(AdvanceOwed, contract.id)
         return owed.returned_at if owed else None

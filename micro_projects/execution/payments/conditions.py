@@ -117,10 +117,12 @@ def _last_part(
 
 
 def _kept(contract_id: int, amount: Money) -> Condition:
+    """Return the payment condition that the contract's remaining retention covers `amount`."""
     return payment_rules.retention_kept(amount, payment_queries.still_kept(contract_id))
 
 
 def _retention(project: Project, amount: Money, left: Money, now: datetime) -> list[Condition]:
+    """Return the conditions for releasing retention: enough left, warranty over, no open defects or findings."""
     named = [one.defect.title for one in retention_queries.defects(project, 0)]
     return [
         payment_rules.retention_kept(amount, left),
@@ -199,4 +201,5 @@ def refuse(refusal: Refusal, conditions: Sequence[Condition]) -> None:
 
 
 def _refused(refusal: Refusal, against: Sequence[Condition]) -> NoReturn:
+    """Raise `Refused`, listing the unmet payment conditions."""
     raise Refused(refusal, conditions=InWords(against))

@@ -105,6 +105,7 @@ def reversal(request_id: int) -> Reversal | None:
 
 @built_once
 def _select_reversal(request_id: int) -> Select[Reversal]:
+    """Build the query for a payment request's latest reversal."""
     query = select(Reversal).where(Reversal.request_id == request_id)
     return query.order_by(Reversal.id.desc()).limit(1)
 
@@ -199,6 +200,7 @@ def tied_to_payee(request_id: int) -> set[int]:
 
 @built_once
 def _select_tied_to_payee(request_id: int) -> Select[Any]:
+    """Build the query for the people with a conflict of interest with a payment request's payee."""
     return select_tied_to_payee(request_id)
 
 
@@ -216,6 +218,7 @@ def select_tied_to_payee(request_id: Any) -> Select[Any]:
 
 
 def _ties(column: Any) -> Select[Any]:
+    """Build the query for `column` over people's ties to replaced contractors that have payment requests."""
     return (
         select(column)
         .select_from(PaymentRequest)

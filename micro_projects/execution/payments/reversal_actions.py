@@ -185,6 +185,7 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
 
 
 def _in_words(project: Project, request: PaymentRequest, cause: str, spare: Money) -> Sentence:
+    """Build the public log sentence for a reversed payment, according to its cause and kind."""
     sent = request.amount - request.withheld
     known: dict[str, Any] = {
         "code": project.code,
@@ -243,6 +244,7 @@ def _open(by: Actor, project: Project, request: PaymentRequest, now: datetime) -
 
 
 def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None:
+    """Notify the payee of a reversal and, except for a repair order, give them a task to request payment again."""
     if request.mending_id is None:  # Repair orders have their own deadline (`retention_queries.standings`).
         due = now + timedelta(days=pack_of(project).pay_days)
         title = str(request.number)
@@ -255,6 +257,7 @@ def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None
 
 
 def _facts(project: Project, request: PaymentRequest, made: Reversal) -> dict[str, Any]:
+    """Return the public log facts for a reversed payment: cause, invoice and the people involved."""
     names = people.names([made.proposed_by, made.decided_by or 0])
     three = {
         "confirmed": made.decided_by,

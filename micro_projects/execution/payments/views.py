@@ -121,6 +121,7 @@ def _buttons(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor
     project = whole.project
 
     def can(name: str) -> bool:
+        """Return whether the user has the permission `project.<name>_payment` in the project's area."""
         return may(by, f"project.{name}_payment", project.place_id, project.path)
 
     step = {"requested": "verify", "verified": "release"}.get(request.state)
@@ -185,6 +186,7 @@ def request_payment(code: str) -> Any:
         )
 
     def do(at: Any) -> None:
+        """Store the invoice file and submit the payment request."""
         under = _under(signed, form.what.data)
         kind, _colon, number = form.what.data.partition("@")[0].partition(":")
         mending = next((row for row in mendings if kind == "mending" and str(row.id) == number), None)

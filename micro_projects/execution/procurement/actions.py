@@ -89,6 +89,7 @@ def may_reinvite(before: Procurement | None) -> bool:
 
 
 def _next_attempt(before: Procurement | None) -> int:
+    """Return whether the next invitation to quote counts as attempt 1 or 2, given the previous one."""
     if before is None or _counts_for_nothing(before):
         return 1
     return before.attempt if cut_short(before) else 2
@@ -140,6 +141,10 @@ def _invite(
     now: datetime,
     papers: Mapping[str, int],
 ) -> Procurement:
+    """Create, publish and return an invitation to quote, and notify eligible bidders.
+
+    Raises `Refused` if the quoting period is too short or a required reason is missing.
+    """
     pack, how = pack_of(project), method(project)
     require(how == "several" or text.strip(), refusals.REASON_NEEDED)
     require(opens_at > now, refusals.OPENS_TOO_SOON)
@@ -183,6 +188,7 @@ def _invite(
 
 
 def _invited(project: Project, now: datetime) -> list[int]:
+    """Return the ids of the area's contractor representatives to invite, excluding proposers and those suspended."""
     told = {h.person_id for h in people.holders(project.path, now, ("contractor",))}
     told -= {*asked_queries.proposers(project), *db.session.scalars(firm_queries.select_suspended(now))}
     return sorted(told)
@@ -263,6 +269,7 @@ def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
 
 
 def _running(project: Project, now: datetime, over: Refusal = refusals.QUOTING_OVER) -> Procurement:
+    """Return the invitation that is still accepting quotations; raises `Refused` if there is none or it has closed."""
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     in_time = project.state == "procuring" and invitation.opened_at is None and now < invitation.opens_at
     require(in_time, over, at=invitation.opens_at)

@@ -97,6 +97,7 @@ def _require_enough(
 def _award(
     by: Actor, project: Project, quotation: Quotation, amount: Money, reason: str, now: datetime
 ) -> Award:
+    """Store and return the award of a project to a quotation, with an audit trail entry."""
     made = Award(
         project_id=project.id,
         quotation_id=quotation.id,
@@ -125,6 +126,7 @@ def _post_award(
     now: datetime,
     corrects: Notice | None = None,
 ) -> None:
+    """Post the award notice E1, listing related bidders, optionally as a correction of an earlier one."""
     firms = [firm for _, firm in quoted]
     firm = next(one for one in firms if one.id == made.contractor_id)
     words = build_message(AWARD, code=project.code, title=project.title, firm=firm.name, amount=made.amount)
@@ -195,6 +197,7 @@ def _standing_invitation(project: Project, notice: Notice) -> Procurement | None
 
 
 def _void(project: Project, invitation: Procurement, now: datetime) -> None:
+    """Void an invitation's quotations on procedural grounds and publish that."""
     invitation.void_at, invitation.void_why = now, "procedure"
     db.session.flush()
     words = build_message(VOID, code=project.code, title=project.title, number=invitation.number)

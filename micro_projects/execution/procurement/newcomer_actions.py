@@ -65,6 +65,7 @@ def after_leaving(holding: RoleHolding, now: datetime) -> None:
 
 @built_once
 def _won(firms: Collection[int], path: str) -> Executable:
+    """Build the query for (invitation id, contractor id) of awards to these contractors in or below an area."""
     return (
         select(Quotation.procurement_id, Quotation.contractor_id)
         .join(Award, Award.quotation_id == Quotation.id)

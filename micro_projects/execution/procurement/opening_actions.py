@@ -75,6 +75,7 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
 
 
 def _unseal(invitation: Procurement, quoted: Sequence[tuple[Quotation, Contractor]]) -> list[Quoted] | None:
+    """Decrypt all quotations; return None if the key is lost or any is unreadable or names another bidder."""
     key = keys.pairs().private(invitation.public_key)
     if key is None:
         return None if quoted else []
@@ -92,6 +93,7 @@ def _disclose(
     read: Sequence[Quoted],
     now: datetime,
 ) -> None:
+    """Record ties between the bidders and publish the opened quotations, cheapest first."""
     found_ = note_ties(project, invitation, firms, now)
     independent = procurement_rules.independent([firm.id for firm in firms], found_)
     names = {firm.credit_code: firm.name for firm in firms}

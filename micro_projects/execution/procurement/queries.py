@@ -58,6 +58,7 @@ def papers_of(invitation: Procurement | None) -> Sequence[Paper]:
 
 @built_once
 def _papers_of(procurement_id: int) -> Select[str, File]:
+    """Build the query for the files attached to an invitation to quote, each with its kind."""
     query = select(ProcurementFile.what, File).join(File, File.id == ProcurementFile.file_id)
     return query.where(ProcurementFile.procurement_id == procurement_id)
 
@@ -104,6 +105,7 @@ def ties(procurement_id: int) -> Sequence[BidderTie]:
 
 @built_once
 def _ties(procurement_id: int) -> Select[BidderTie]:
+    """Build the query for the bidder ties recorded for an invitation to quote."""
     return select(BidderTie).where(BidderTie.procurement_id == procurement_id).order_by(BidderTie.id)
 
 
@@ -114,6 +116,7 @@ def awarded_before(procurement_id: int) -> set[int]:
 
 @built_once
 def _awarded_before(procurement_id: int) -> Executable:
+    """Build the query for the ids of an invitation's quotations whose award was cancelled."""
     query = select(Award.quotation_id).join(Quotation, Quotation.id == Award.quotation_id)
     return query.where(Quotation.procurement_id == procurement_id, Award.cancelled_at.is_not(None))
 

@@ -89,6 +89,7 @@ def ties(bidders: Sequence[Bidder], overseers: Sequence[Overseer]) -> list[Tie]:
 
 
 def _whys(bidder: Bidder, one: Overseer) -> list[str]:
+    """Return the codes of the reasons why an overseer has a conflict of interest with a bidder."""
     whys = ["person"] if one.person_id == bidder.person_id else _shared(bidder.marks, one.marks)
     if bidder.credit_code in one.credit_codes:
         whys.append("declared")
@@ -100,6 +101,7 @@ def _whys(bidder: Bidder, one: Overseer) -> list[str]:
 
 
 def _shared(a: frozenset[Mark], b: frozenset[Mark]) -> list[str]:
+    """Return the kinds of identifying detail that the two sets have in common, in `WHYS` order."""
     shared = {kind for kind, _ in a & b}
     return [why for why in WHYS if why in shared]
 

@@ -89,6 +89,7 @@ def overseers(project: Project, now: datetime) -> list[Overseer]:
 
 @built_once
 def _offices(paths: Sequence[str], today: date) -> Select[str, int]:
+    """Build the query for (role, person id) of current and future holders of overseeing roles in these areas."""
     until = RoleHolding.until_on
     return (
         select(RoleHolding.role, RoleHolding.person_id)
@@ -159,6 +160,7 @@ def is_tied(person_id: int, firm_id: int, now: datetime) -> bool:
 
 
 def _tied_to_any(person_id: int, firms: ColumnElement[bool], now: datetime) -> bool:
+    """Return whether a person has a recorded or newly detected tie to any contractor matching `firms`."""
     was = {
         row[0]: row[1] for row in db.session.execute(select(Contractor, found_tied(person_id)).where(firms))
     }
@@ -175,6 +177,7 @@ def own_ties(person_id: int, role: str, now: datetime) -> list[Tie]:
 
 @built_once
 def _alike(person_id: int, marks: Sequence[bytes]) -> Select[Contractor]:
+    """Build the query for contractors that the person represents or that share one of these identifying hashes."""
     marked = select(FirmMark.contractor_id).where(FirmMark.mark.in_(marks))
     spoken_for = select(Contractor.id).where(Contractor.person_id == person_id).correlate(None)
     return select(Contractor).where(Contractor.id.in_(union(marked, spoken_for)))

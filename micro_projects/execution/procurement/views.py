@@ -179,6 +179,7 @@ def quote(code: str) -> Any:
     known["is_author"] = by.id in asked_queries.proposers(project)
 
     def page(extra: list[str] | None = None) -> str:
+        """Render the form for submitting or replacing a sealed quotation."""
         title = _("更换密封报价") if own else _("提交密封报价")
         return render_template("execution/procurement/quote.html", **known, title=title, own=own, extra=extra)
 
@@ -207,6 +208,7 @@ def quote(code: str) -> Any:
 
 
 def _which(invitation: Procurement | None) -> int:
+    """Return the invitation's id, or 0 if there is none, for use as a page version."""
     return invitation.id if invitation else 0
 
 

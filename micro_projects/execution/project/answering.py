@@ -67,6 +67,7 @@ def handle_project_form(
     require(not states or project.state in states, WRONG_STATE)
 
     def page(refused: Refused | None) -> str:
+        """Render the project form, with any error."""
         return render_template(
             template,
             project=project,
@@ -92,6 +93,7 @@ def as_shown(
     record_version(shown.id if shown else 0)
 
     def guarded(at: datetime) -> Any:
+        """Run the command, unless the record it applies to was replaced after the page was loaded."""
         if one := there():
             require_unchanged(one.id)
         return do(at)

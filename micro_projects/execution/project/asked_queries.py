@@ -63,6 +63,9 @@ def proposers(project: Project) -> set[int]:
 
 @built_once
 def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
+    """Build the query for the people with an interest in a project: authors, contractors and those tied to the
+    winner. With `households`, the authors' household members are included.
+    """
     firms = (
         select(Contractor.person_id)
         .join(Award, Award.contractor_id == Contractor.id)
@@ -101,6 +104,7 @@ def has_interest(person_id: int) -> ColumnElement[bool]:
 
 
 def _tied(who: ColumnElement[bool]) -> ColumnElement[bool]:
+    """Return the SQL condition that a tie matching `who` exists with the bidder awarded the project."""
     won, invited = get_alias(Award, "won"), get_alias(Procurement, "invited")
     return exists().where(
         won.project_id == Project.id,
@@ -187,6 +191,7 @@ def of_proposal(proposal_id: int) -> Project | None:
 
 @built_once
 def _of_proposal(proposal_id: int) -> Select[Project]:
+    """Build the query for the project created from a proposal."""
     return select(Project).where(Project.proposal_id == proposal_id)
 
 
@@ -197,6 +202,7 @@ def variations_for_council(place_id: int) -> Sequence[tuple[Project, Variation]]
 
 @built_once
 def _variations_for_council(place_id: int) -> Executable:
+    """Build the query for a community's variations awaiting the council's decision, with their projects."""
     query = (
         select(Project, Variation)
         .join(Variation, Variation.project_id == Project.id)
@@ -223,6 +229,7 @@ def terminations_for_council(place_id: int, now: datetime) -> Sequence[tuple[Pro
 
 @built_once
 def _terminations_for_council(place_id: int, now: datetime) -> Executable:
+    """Build the query for terminations ready for a council vote, once the contractor has had its chance to respond."""
     query = (
         select(Project, Termination)
         .join(Termination, Termination.project_id == Project.id)

@@ -21,6 +21,7 @@ def contractor_of(person_id: int) -> Contractor | None:
 
 @built_once
 def _select_contractor_of(person_id: int) -> Select[Contractor]:
+    """Build the query for the contractor that a person represents."""
     return select(Contractor).where(Contractor.person_id == person_id)
 
 
@@ -31,6 +32,7 @@ def contractor(credit_code: str) -> Contractor:
 
 @built_once
 def _select_contractor(credit_code: str) -> Select[Contractor]:
+    """Build the query for the contractor with this unified social credit code."""
     return select(Contractor).where(Contractor.credit_code == credit_code)
 
 
@@ -41,6 +43,7 @@ def procurement(project_id: int) -> Procurement | None:
 
 @built_once
 def _select_procurement(project_id: int) -> Select[Procurement]:
+    """Build the query for a project's latest invitation to quote."""
     query = select(Procurement).where(Procurement.project_id == project_id)
     return query.order_by(Procurement.number.desc()).limit(1)
 
@@ -52,6 +55,7 @@ def quotations(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
 
 @built_once
 def _select_quotations(procurement_id: int) -> Select[Quotation, Contractor]:
+    """Build the query for an invitation's opened quotations with their bidders, cheapest first."""
     return (
         select(Quotation, Contractor)
         .join(Contractor, Contractor.id == Quotation.contractor_id)
@@ -76,6 +80,7 @@ def award(project_id: int) -> Award | None:
 
 @built_once
 def _select_award(project_id: int) -> Select[Award]:
+    """Build the query for a project's award that has not been cancelled."""
     return select(Award).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
 
 
@@ -86,6 +91,7 @@ def firm_person(contractor_id: int) -> int:
 
 @built_once
 def _select_firm_person(contractor_id: int) -> Select[int]:
+    """Build the query for the person id of a contractor's representative."""
     return select(Contractor.person_id).where(Contractor.id == contractor_id)
 
 

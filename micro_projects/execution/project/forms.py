@@ -45,6 +45,7 @@ from micro_projects.web.forms import (
 
 
 def _yes_no(yes: Any, no: Any) -> list[SelectChoice]:
+    """Return "yes" and "no" select choices with the given labels."""
     return [SelectChoice("yes", yes), SelectChoice("no", no)]
 
 

@@ -290,6 +290,7 @@ def _left_to_ask(project: Project, contract: Contract, again: PaymentRequest | N
 
 
 def _holders(project: Project, wait: Wait, now: datetime) -> set[int]:
+    """Return the ids of the people responsible for a project task."""
     holder = wait.holder
     if wait.what == "reclaim" and wait.ref_id:  # A replaced contractor's advance.
         return {award_queries.firm_person(db.session.get_one(Contract, wait.ref_id).contractor_id)}

@@ -114,6 +114,7 @@ class ProjectPage:
 
 
 def _newest(model: Any, key: str = "id", having: str = "") -> Any:
+    """Return a subquery for the highest `key` among the project's `model` rows, optionally with `having` set."""
     other = aliased(model)
     return (
         select(func.max(getattr(other, key)))
@@ -124,6 +125,7 @@ def _newest(model: Any, key: str = "id", having: str = "") -> Any:
 
 
 def _balance(kind: str) -> Any:
+    """Return a subquery for the balance of the project's ledger account of this kind."""
     return (
         select(LedgerAccount.balance)
         .where(LedgerAccount.owner_id == Project.id, LedgerAccount.kind == kind)
@@ -133,6 +135,7 @@ def _balance(kind: str) -> Any:
 
 
 def _owed() -> Any:
+    """Return a subquery for the unearned advances, in fen, that replaced contractors still owe the project."""
     return (
         select(func.sum(unearned_fen()))
         .select_from(AdvanceOwed)
@@ -144,6 +147,7 @@ def _owed() -> Any:
 
 
 def _supplements() -> Any:
+    """Return a subquery for the total supplementary funding posted to the project."""
     return (
         select(func.sum(Posting.amount))
         .where(Posting.subject_id == Project.id, Posting.act == "supplement")
@@ -172,6 +176,7 @@ def load_project_page(code: str, reader_id: int = 0, *, brief: bool = False) -> 
 
 @built_once
 def _whole(code: str, reader_id: int, *, for_reader: bool, brief: bool) -> Select[*tuple[Any, ...]]:
+    """Build the single query that loads a project with its latest records and balances for its page."""
     before, after, result = aliased(File), aliased(File), aliased(Evaluation, name="result")
     return (
         select(
@@ -219,6 +224,7 @@ def _whole(code: str, reader_id: int, *, for_reader: bool, brief: bool) -> Selec
 
 
 def _money(value: Any) -> Money:
+    """Convert a SQL sum in fen to `Money`, treating NULL as zero."""
     if value is None:
         return ZERO
     return value if isinstance(value, Money) else Money(int(value))
@@ -240,6 +246,7 @@ def milestones(contract_id: int | None) -> Sequence[MilestoneLine]:
 
 @built_once
 def _milestones(contract_id: int) -> Executable:
+    """Build the query for a contract's milestones, each with its latest submitted photo."""
     picture = aliased(File)
     newest = (
         select(func.max(EvidenceFile.file_id))
@@ -273,6 +280,7 @@ class PaymentLine(NamedTuple):
 
 
 def _payments(project_id: int) -> Any:
+    """Build the query for a project's payment requests, with milestone titles and who verified and released each."""
     verified, released = get_alias(Person, "verified"), get_alias(Person, "released")
     return (
         select(PaymentRequest, Milestone.title, verified.public_name, released.public_name)
@@ -298,6 +306,7 @@ def open_payments(project_id: int) -> Sequence[PaymentRequest]:
 
 @built_once
 def _open_payments(project_id: int) -> Select[PaymentRequest]:
+    """Build the query for a project's payment requests that are in progress or have a pending reversal."""
     reversing = exists().where(Reversal.request_id == PaymentRequest.id, Reversal.decided_at.is_(None))
     query = select(PaymentRequest).where(
         PaymentRequest.project_id == project_id, PaymentRequest.state.in_(OPEN_PAYMENTS) | reversing
@@ -314,6 +323,7 @@ def payment(project_id: int, number: int) -> PaymentLine:
 
 @built_once
 def _select_payment(project_id: int, number: int) -> Any:
+    """Build the query for one payment request's display row, with its release deadline."""
     until = select(Wait.due_at).where(
         Wait.project_id == project_id,
         Wait.what == "release_payment",

@@ -46,6 +46,7 @@ def project(code: str) -> Project:
 
 @built_once
 def _project(code: str) -> Select[Project]:
+    """Build the query for the project with this code."""
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
     return query.where(SubjectRow.kind == "project", SubjectRow.code == code)
 
@@ -65,6 +66,7 @@ def contract(project_id: int) -> Contract | None:
 
 @built_once
 def _contract(project_id: int) -> Select[Contract]:
+    """Build the query for a project's contract in force."""
     return select(Contract).where(Contract.project_id == project_id, Contract.ended_at.is_(None))
 
 
@@ -75,6 +77,7 @@ def contracts(project_id: int) -> Sequence[Contract]:
 
 @built_once
 def _contracts(project_id: int) -> Select[Contract]:
+    """Build the query for all of a project's contracts, oldest first."""
     return select(Contract).where(Contract.project_id == project_id).order_by(Contract.id)
 
 
@@ -91,6 +94,7 @@ def milestones(contract_id: int) -> Sequence[Milestone]:
 
 @built_once
 def _select_milestones(contract_id: int) -> Select[Milestone]:
+    """Build the query for a contract's milestones in order."""
     return select(Milestone).where(Milestone.contract_id == contract_id).order_by(Milestone.number)
 
 
@@ -101,6 +105,7 @@ def milestone(project_id: int, number: int) -> Milestone:
 
 @built_once
 def _select_milestone(project_id: int, number: int) -> Select[Milestone]:
+    """Build the query for the milestone with this number under a project's contract in force."""
     return (
         select(Milestone)
         .join(Contract, Contract.id == Milestone.contract_id)
@@ -115,6 +120,7 @@ def milestone_of(contract_id: int, number: int) -> Milestone:
 
 @built_once
 def _select_milestone_of(contract_id: int, number: int) -> Select[Milestone]:
+    """Build the query for a contract's milestone with this number."""
     return select(Milestone).where(Milestone.contract_id == contract_id, Milestone.number == number)
 
 
@@ -125,6 +131,7 @@ def progress(contract_id: int) -> int:
 
 @built_once
 def _select_progress(contract_id: int) -> Select[int]:
+    """Build the query for a contract's percent complete: the summed weight of its verified milestones."""
     return select(func.sum(Milestone.weight)).where(
         Milestone.contract_id == contract_id, Milestone.state == "verified"
     )
@@ -143,6 +150,7 @@ def pauses(project_id: int) -> Sequence[Pause]:
 
 @built_once
 def _select_pauses(project_id: int) -> Select[Pause]:
+    """Build the query for a project's pauses, newest first."""
     query = select(Pause).where(Pause.project_id == project_id).options(undefer(Pause.resumed_reason_told))
     return query.order_by(Pause.id.desc())
 
@@ -157,6 +165,7 @@ def variations(project_id: int) -> Sequence[Variation]:
 
 @built_once
 def _select_variations(project_id: int) -> Select[Variation]:
+    """Build the query for a project's variations in order."""
     return select(Variation).where(Variation.project_id == project_id).order_by(Variation.number)
 
 
@@ -167,6 +176,7 @@ def open_variation(project_id: int) -> Variation | None:
 
 @built_once
 def _open_variation(project_id: int) -> Select[Variation]:
+    """Build the query for a project's pending variation."""
     return select(Variation).where(Variation.project_id == project_id, Variation.state.in_(OPEN_VARIATIONS))
 
 
@@ -177,6 +187,7 @@ def effective(contract_id: int) -> Sequence[Variation]:
 
 @built_once
 def _select_effective(contract_id: int) -> Select[Variation]:
+    """Build the query for a contract's variations that have taken effect, in order."""
     query = select(Variation).where(Variation.contract_id == contract_id, Variation.state == "effective")
     return query.order_by(Variation.number)
 
@@ -208,6 +219,9 @@ def requested(contract_id: int, kind: str, milestone_id: int | None = None) -> M
 
 @built_once
 def _select_requested(contract_id: int, kind: str, milestone_id: int | None, *, whole: bool) -> Select[Money]:
+    """Build the query for the amount of one payment kind already claimed for a milestone, or the contract if
+    `whole`.
+    """
     query = select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.contract_id == contract_id,
         PaymentRequest.kind == kind,
@@ -225,6 +239,7 @@ def paid(contract_id: int, kind: str) -> Money:
 
 @built_once
 def _paid(contract_id: int, kind: str) -> Select[Money]:
+    """Build the query for the total released under a contract for one payment kind."""
     return select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.contract_id == contract_id,
         PaymentRequest.kind == kind,
@@ -239,6 +254,7 @@ def done_with(contract_id: int, kind: str) -> Money:
 
 @built_once
 def _done_with(contract_id: int, kind: str) -> Select[Money]:
+    """Build the query for the total of a contract's payments of one kind that were released or are no longer owed."""
     of_kind = (PaymentRequest.contract_id == contract_id, PaymentRequest.kind == kind)
     return select(func.sum(PaymentRequest.amount)).where(
         *of_kind, (PaymentRequest.state == "released") | not_owed()
@@ -272,6 +288,7 @@ def verified_worth(contract_id: int) -> Money:
 
 
 def _money(value: object) -> Money:
+    """Convert a SQL sum in fen to `Money`, treating NULL as zero."""
     if value is None:
         return Money(0)
     return value if isinstance(value, Money) else Money(int(value))  # type: ignore[call-overload]
@@ -287,6 +304,7 @@ def acceptance(project_id: int) -> Acceptance | None:
 
 @built_once
 def _acceptance(project_id: int) -> Select[Acceptance]:
+    """Build the query for a project's latest acceptance round."""
     query = select(Acceptance).where(Acceptance.project_id == project_id)
     return query.order_by(Acceptance.number.desc()).limit(1)
 
@@ -307,6 +325,7 @@ def first_asked(project_id: int) -> datetime:
 
 @built_once
 def _select_first_asked(project_id: int) -> Select[datetime]:
+    """Build the query for the time at which a project's acceptance was first requested."""
     return select(func.min(Acceptance.requested_at)).where(Acceptance.project_id == project_id)
 
 
@@ -317,6 +336,7 @@ def check_items(acceptance_id: int) -> Sequence[CheckItem]:
 
 @built_once
 def _select_check_items(acceptance_id: int) -> Select[CheckItem]:
+    """Build the query for an acceptance's checklist items in order."""
     return select(CheckItem).where(CheckItem.acceptance_id == acceptance_id).order_by(CheckItem.number)
 
 
@@ -338,6 +358,7 @@ def termination(project_id: int) -> Termination | None:
 
 @built_once
 def _termination(project_id: int) -> Select[Termination]:
+    """Build the query for a project's latest termination or contractor replacement."""
     query = select(Termination).where(Termination.project_id == project_id)
     return query.order_by(Termination.id.desc()).limit(1)
 
@@ -361,6 +382,7 @@ def waits(project_id: int) -> Sequence[Wait]:
 
 @built_once
 def _waits(project_id: int) -> Select[Wait]:
+    """Build the query for a project's open tasks, earliest deadline first."""
     query = select(Wait).where(Wait.project_id == project_id, Wait.met_at.is_(None))
     return query.order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id)
 

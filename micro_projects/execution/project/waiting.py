@@ -110,6 +110,7 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
 
 
 def _tell_all_apart(project: Project, holder: str, now: datetime) -> None:
+    """Notify the role's holders, officers and administrators that everyone in the role is recused from a task."""
     held = people.holders(project.path, now, (holder, "officer", "admin"))
     words = build_message(ALL_APART, title=project.title, holder=build_message(rules.HOLDERS[holder]))
     inbox.send_notification({one.person_id for one in held}, words, url(project), now, at_once=True)
@@ -175,6 +176,7 @@ def complete_task(project: Project, what: str, now: datetime, ref_id: int = 0) -
 
 @built_once
 def _update_met(project: int, step: str, ref: int, now: datetime) -> ReturningUpdate[int]:
+    """Build the statement that completes a project's matching open tasks and returns their ids."""
     wait = cast(Table, Wait.__table__)
     its = (wait.c.project_id == project, wait.c.what == step, wait.c.ref_id == ref, wait.c.met_at.is_(None))
     return update(wait).where(*its).values(met_at=now).returning(wait.c.id)

@@ -94,6 +94,7 @@ def draft_missing(now: datetime) -> None:
 
 
 def _draft(project: Project, now: datetime) -> None:
+    """Create and publish the draft final account, with tasks for the contractor to reply and finance to settle."""
     contract, days = parties.contract_in_force(project), pack_of(project).settle_days
     due = places.due_after(now, rules.reply_days(days))
     draft = SettlementDraft(
@@ -117,6 +118,7 @@ def _draft(project: Project, now: datetime) -> None:
 
 
 def _disclose_draft(project: Project, contract: Contract, due: datetime, now: datetime) -> None:
+    """Publish the draft final account: amounts planned and paid, variations and late penalty."""
     late, plan = claims.penalty_taken(contract, now), settlement_queries.plan(contract.id)
     known: dict[str, Any] = {
         "code": project.code,
@@ -196,6 +198,9 @@ def conditions(project: Project, penalty: Money, draft: SettlementDraft, now: da
 def _close(
     by: Actor, project: Project, contract: Contract, late: Penalty, reply: str, text: str, now: datetime
 ) -> Settlement:
+    """Deduct the penalty, release the remaining funds, store the final account, post notice E4 and return the
+    account.
+    """
     known = {"code": project.code, "title": project.title}
     open_ = claims.staying_open(project, now)
     kept = claims.kept_under_contract(project, Money.sum(open_.values()))
@@ -225,6 +230,7 @@ def _close(
 
 
 def _in_words(known: Mapping[str, str], made: Settlement) -> Sentence:
+    """Build the sentence summarising a final account, mentioning any amount still owed or left over."""
     sums = {"paid": made.paid, "retention": made.retention}
     if made.owed and made.remainder:
         return build_message(SETTLED_OWING, **known, **sums, owed=made.owed, remainder=made.remainder)
@@ -249,6 +255,7 @@ def _take_penalty(by: Actor, project: Project, late: Penalty, kept: Money, now: 
 def _post(
     by: Actor, project: Project, made: Settlement, words: Sentence, more: dict[str, Any], now: datetime
 ) -> None:
+    """Post the final account notice E4 with all of the project's ledger postings."""
     facts = {
         **more,
         "contracted": made.contracted.fen,

@@ -107,6 +107,7 @@ def _limits(project: Project) -> dict[int, datetime]:
 
 @built_once
 def _select_limits(project_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for the deadlines of a project's open tasks to request payment."""
     of = select(PaymentRequest.contract_id).where(PaymentRequest.id == Wait.ref_id).scalar_subquery()
     return select(Wait.what, Wait.ref_id, of, Wait.due_at).where(
         Wait.project_id == project_id, Wait.what.in_(ASKS), Wait.met_at.is_(None), Wait.due_at.is_not(None)

@@ -17,6 +17,7 @@ LEFT = _l("违约金有变的才填，只能比现在少；全部免除填0，�
 
 
 def _answer(label: Any) -> TextAreaField:
+    """Build the required text field for a published reply that accepts or rejects, with reasons."""
     words = _l("写明接受还是不接受、为什么。会公开。")
     return TextAreaField(label, [required(), at_most(1000)], description=words)
 

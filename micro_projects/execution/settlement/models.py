@@ -15,6 +15,7 @@ from micro_projects.kernel.money import ZERO, Money
 
 
 def _one_of(column: str, codes: object) -> str:
+    """Return the SQL condition that restricts `column` to `codes`, for a check constraint."""
     return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
 
 

@@ -137,6 +137,7 @@ def account_of(whole: ProjectPage, now: datetime) -> Account | None:
 
 
 def _replaced(one: Worked, not_owed: Money) -> Replaced:
+    """Summarise a replaced contractor's account: amount released, unearned advance and amount still owed."""
     share = earned_advance(one.contract.advance, one.done)
     owed = one.worth - one.paid + max(share - one.advanced, ZERO)
     return Replaced(

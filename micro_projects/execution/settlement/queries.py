@@ -71,6 +71,7 @@ def waiver(contract: Contract) -> PenaltyWaiver | None:
 def _waiver(
     project_id: int, since: datetime, until: datetime | None, *, ended: bool
 ) -> Select[PenaltyWaiver]:
+    """Build the query for the latest penalty waiver that applies to the contract running from `since` to `until`."""
     settled_with = exists().where(
         Settlement.project_id == project_id, Settlement.penalty <= PenaltyWaiver.stands
     )
@@ -100,6 +101,7 @@ def _showings(project_id: int) -> list[Showing]:
 
 @built_once
 def _select_showings(project_id: int) -> Select[bool, datetime, datetime, bool]:
+    """Build the query for each acceptance round: confirmed, time requested, last rectification, any item failing."""
     mended = (
         select(func.max(CheckTurn.at))
         .join(CheckItem, CheckItem.id == CheckTurn.item_id)
@@ -124,6 +126,7 @@ def is_accepted(project_id: int) -> bool:
 
 @built_once
 def _select_is_accepted(project_id: int) -> Select[int]:
+    """Build the query that returns a row if the project has a confirmed acceptance."""
     query = select(Acceptance.id).where(
         Acceptance.project_id == project_id, Acceptance.confirmed_at.is_not(None)
     )
@@ -151,6 +154,7 @@ def is_ending(project_id: int) -> bool:
 
 @built_once
 def _select_is_ending(project_id: int) -> Select[int]:
+    """Build the query that returns a row if a motion to terminate the project has carried."""
     query = select(Termination.id).where(
         Termination.project_id == project_id,
         Termination.carried.is_(True),
@@ -191,6 +195,7 @@ def worked_before(contract: Contract) -> list[Worked]:
 
 @built_once
 def _worked_before(project_id: int, contract_id: int) -> Executable:
+    """Build the query for a project's earlier contracts, each with its verified work and released payments."""
     verified = (Milestone.contract_id == Contract.id, Milestone.state == "verified")
     released = (PaymentRequest.contract_id == Contract.id, PaymentRequest.state == "released")
     varied = select(func.sum(Variation.amount)).join(Milestone, Milestone.id == Variation.milestone_id)
@@ -267,6 +272,7 @@ def _planned(contract_id: int, *further: Select[Any]) -> list[int]:
 
 @built_once
 def _sums(contract_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for a contract's planned, varied, requested and released totals."""
     planned = select(func.sum(Milestone.amount)).where(Milestone.contract_id == contract_id)
     varied = select(func.sum(Variation.amount)).where(
         Variation.contract_id == contract_id, Variation.state == "effective"

@@ -52,6 +52,7 @@ def come_after_all(by: Actor, session: CouncilSession, people: Sequence[int], no
 
 
 def _require_may(by: Actor, session: CouncilSession, people: Sequence[int]) -> None:
+    """Raise `Refused` if it is too late for apologies, or if `by` acts for others without being the chair."""
     require(session.state in BEFORE, refusals.APOLOGY_LATE)
     require(chairs(by, session) or set(people) == {by.id}, refusals.FOR_ANOTHER)
 

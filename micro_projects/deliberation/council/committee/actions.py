@@ -115,6 +115,7 @@ def set_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def _names(committee: Committee, now: datetime) -> list[str]:
+    """Return the names of the committee's members."""
     members = queries.members(committee.row.place_id, now.astimezone(ZONE).date())
     return list(committee_queries.as_named(committee, members).members.values())
 
@@ -144,6 +145,7 @@ def _call_off(old: StandingCommittee, by: Actor, now: datetime) -> None:
 
 
 def _disclose(set_: Committee, now: datetime) -> None:
+    """Publish the standing committee's members, mandate and term in the public log."""
     row = set_.row
     disclose_about(
         row,

@@ -69,11 +69,13 @@ def all_of(place_id: int) -> list[Committee]:
 
 
 def _in_state(place_id: int, state: str) -> Committee | None:
+    """Return a community's standing committee in the given state, or None."""
     return next(iter(_of(db.session.scalars(*_rows(place_id, state)).all())), None)
 
 
 @built_once
 def _rows(place_id: int, state: str) -> Select[StandingCommittee]:
+    """Build the query for a community's standing committees in the given state."""
     return (
         select(StandingCommittee)
         .join(SubjectRow, SubjectRow.id == StandingCommittee.id)
@@ -141,6 +143,7 @@ def _decides() -> ColumnElement[bool]:
 
 @built_once
 def _unreported(place_id: int) -> Executable:
+    """Build the query for ended committee sessions whose decisions have not been reported to the council."""
     decided = select(Motion.id).where(Motion.session_id == CouncilSession.id, _decides())
     heard = select(CommitteeReport.session_id).where(CommitteeReport.session_id == CouncilSession.id)
     query = (

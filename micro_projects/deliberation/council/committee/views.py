@@ -81,6 +81,7 @@ def draft_committee(place: str) -> Any:
 
 
 def _draft_page(place: Place, form: DraftCommittee, extra: Any = None) -> str:
+    """Render the form for drafting a standing committee."""
     return render_template("deliberation/council/committee_draft.html", place=place, form=form, extra=extra)
 
 

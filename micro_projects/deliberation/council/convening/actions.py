@@ -173,6 +173,11 @@ def _new_session(
 
 
 def _may_convene(by: Actor, place: Place, form: str, *, third: bool, overdue: bool) -> None:
+    """Raise `Refused` unless `by` may convene this session.
+
+    Only an officer may call a third session after failed quorums; others are called by the moderator, or by an
+    officer when overdue.
+    """
     moderator = by.holds(frozenset({"moderator"}), place.path)
     officer = by.holds(frozenset({"officer"}), place.path)
     if third:
@@ -251,6 +256,7 @@ def pass_on_to_appellants(
 
 
 def _urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
+    """Return the page URL of each due motion's subject, where it has one."""
     found: dict[Subject, str] = {}
     for kind in sorted({d.due.subject.kind for d in due}):
         if letter_hooks.describe_subjects.is_implemented(kind):
@@ -278,6 +284,7 @@ def agenda_facts(items: Sequence[AgendaItem]) -> list[dict[str, object]]:
 def _tell_called(
     session: CouncilSession, items: Sequence[AgendaItem], out: Sequence[tuple[DueMotion, str]], now: datetime
 ) -> None:
+    """Notify members that the session has been convened, and announce it in the public log."""
     members = member_queries.members_of(session)
     starts = {"moment": session.starts_at.isoformat()}
     inbox.send_notification(

@@ -55,6 +55,7 @@ def minutes_sheet_before(code: str) -> Any:
 
 
 def _when_and_where(session: CouncilSession, members: int = 0) -> Data:
+    """Build the printed block with the session's code, time, venue and, if given, number of members."""
     return documents.facts(
         [
             (_("会议"), session.code),
@@ -67,6 +68,7 @@ def _when_and_where(session: CouncilSession, members: int = 0) -> Data:
 
 
 def _agenda(code: str) -> Document:
+    """Build the printable agenda of the session with this code."""
     session, place = queries.session_and_place(code)
     items = halls.load_session_state(session).items
     texts = [wording.format_stored_message(item.title, item.title_facts) for item in items]
@@ -99,6 +101,7 @@ def _agenda(code: str) -> Document:
 
 
 def _sign_in(code: str) -> Document:
+    """Build the printable sign-in sheet for a session's members and observers."""
     session, place = queries.session_and_place(code)
     members = member_queries.members_of(session)
     columns = [
@@ -124,6 +127,7 @@ def _sign_in(code: str) -> Document:
 
 
 def _minutes(code: str) -> Document:
+    """Build the printable minutes of a session, with corrections and signatures."""
     session, place = queries.session_and_place(code)
     minutes = minutes_actions.minutes_of(session)
     paragraphs = wording.paragraphs_shown(minutes)
@@ -152,10 +156,12 @@ def _minutes(code: str) -> Document:
 
 
 def _part(line: queries.SignLine) -> str:
+    """Return the translated label of a signer's role: chair or randomly drawn member."""
     return str(_("召集人") if line.part == "chair" else _("抽签成员"))
 
 
 def _correction(one: queries.Correction) -> str:
+    """Format a suggested correction to the minutes, with its author and outcome."""
     ends = {
         "accepted": _("（召集人接受）"),
         "rejected": _("（召集人没有接受：%(note)s）", note=one.row.note_told),

@@ -115,6 +115,7 @@ def papers(session: CouncilSession, now: datetime) -> list[Paper]:
 
 
 def _due_now(purposes: set[str], place_id: int, now: datetime) -> dict[str, list[AgendaDue]]:
+    """Return the motions currently due in a community, by purpose."""
     return {
         purpose: cycle_hooks.list_due_motions(purpose, place_id, now)
         for purpose in sorted(purposes)

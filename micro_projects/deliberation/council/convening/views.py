@@ -60,12 +60,14 @@ def convene(place: str) -> Any:
 
 
 def _own(place: str) -> Place:
+    """Return the community with this code; raises `Refused` unless the user may convene its sessions."""
     community = places.community(place)
     require(may(get_actor(), "session.convene", community.id, community.path), NOT_ALLOWED)
     return community
 
 
 def _convene(community: Place, form: Convene, extra: list[str] | None = None) -> str:
+    """Render the form for convening a session, with the motions and topics waiting for the agenda."""
     pack = cycles.pack_of(community.id)
     board = committee_queries.in_force(community.id, now().astimezone(ZONE).date())
     meets = board is not None and bool(form.committee.data)
@@ -97,6 +99,7 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
 
 
 def _line(due: DueMotion, n: int) -> Line:
+    """Build the form row for a due motion, keeping any submitted position, omission and reason."""
     typed = request.form
     return Line(
         due,
@@ -137,6 +140,7 @@ def convene_post(place: str) -> Any:
 
 
 def _order() -> dict[str, int]:
+    """Return the submitted agenda position of each motion, by key; raises `Refused` if one is not a number."""
     return {
         name.removeprefix(NUMBER): require_found(as_typed(typed), refusals.ORDER_UNREAD, typed=typed[:20])
         for name, typed in request.form.items()
@@ -145,6 +149,10 @@ def _order() -> dict[str, int]:
 
 
 def _left_out() -> dict[str, str]:
+    """Return the submitted reason for each motion left off the agenda, by key.
+
+    Raises `Refused` if a reason is given for a motion that is not left out.
+    """
     keys = [k.removeprefix(OUT) for k in request.form if k.startswith(OUT)]
     for name, why in request.form.items():
         if name.startswith(WHY) and name.removeprefix(WHY) not in keys:
@@ -160,6 +168,7 @@ def supplement(code: str) -> Any:
 
 
 def _supplement(code: str, form: Supplement, extra: list[str] | None = None) -> str:
+    """Render the form for adding items to a session's agenda; raises `Refused` without permission."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.supplement", place.id, place.path), NOT_ALLOWED)
     pack = cycles.pack_of(place.id)

@@ -67,6 +67,7 @@ class Bells:
 
 
 def _place(code: str) -> int:
+    """Return the byte offset of a session's change marker in shared memory."""
     return crc32(code.encode()) % SLOTS * WIDTH
 
 
@@ -87,10 +88,12 @@ def ring_after_commit(code: str) -> None:
 
 @event.listens_for(db.session, "after_commit")
 def _ring(session: Session) -> None:
+    """Signal every council session that the committed transaction changed."""
     for code in session.info.pop(_PENDING, ()):
         bells().ring(code)
 
 
 @event.listens_for(db.session, "after_rollback")
 def _forget(session: Session) -> None:
+    """Discard the change signals queued on this database session."""
     session.info.pop(_PENDING, None)

@@ -48,5 +48,6 @@ def scanned(secret: str, session: str, person_id: int, given: str, now: datetime
 
 
 def _sign(secret: str, *parts: str) -> str:
+    """Return a truncated HMAC-SHA256 of `parts` in lower-case base32."""
     digest = hmac.new(secret.encode(), "\x1f".join(parts).encode(), hashlib.sha256).digest()
     return base64.b32encode(digest[:10]).decode().lower()

@@ -21,6 +21,7 @@ from micro_projects.web.transactions import begin_write
 
 
 def _of_the_chair(code: str) -> tuple[CouncilSession, Place]:
+    """Return the session and its community; raises `Refused` unless the user may show the door code."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.door", place.id, place.path), NOT_ALLOWED)
     return session, place
@@ -41,6 +42,7 @@ def door(code: str) -> Any:
 
 
 def _slot() -> int:
+    """Return the number of the door code's current time slot."""
     return door_rules.slot(now())
 
 

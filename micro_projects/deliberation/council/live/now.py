@@ -39,6 +39,7 @@ def in_session(action: Callable[P, T]) -> Callable[P, T]:
 
     @wraps(action)
     def acted(*args: P.args, **kwargs: P.kwargs) -> T:
+        """Run the command, then update the session's live state unless it is part of a batch of commands."""
         result = action(*args, **kwargs)
         if not _together.get():
             bound = signature.bind(*args, **kwargs).arguments
@@ -107,6 +108,7 @@ def _note_quorum(by: Actor, hall: SessionState, now: datetime) -> None:
 
 
 def _write(hall: SessionState, floor: Floor, now: datetime) -> None:
+    """Store the session's live state under a new version and signal the change after the commit."""
     session = hall.session
     seen = canonical.dump(live_state.state(hall, floor)).decode()
     row = db.session.get(SessionLive, session.id)

@@ -29,6 +29,7 @@ def live_page(code: str) -> Any:
 
 
 def _watched(template: str, code: str) -> str:
+    """Render `template` with the live state of the session with this code."""
     session, place = queries.session_and_place(code)
     return render_template(template, session=session, place=place, **live_watch.shown_of(code))
 

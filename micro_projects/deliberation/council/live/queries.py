@@ -28,6 +28,7 @@ def running_in(place_id: int) -> Sequence[CouncilSession]:
 
 @built_once
 def _running_in(place_id: int) -> Select[CouncilSession]:
+    """Build the query for a community's sessions that are checking in or open."""
     query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
     query = query.where(SubjectRow.place_id == place_id, CouncilSession.state.in_(("checking_in", "open")))
     return query.order_by(CouncilSession.id)

@@ -59,14 +59,17 @@ def _last(hall: SessionState) -> int | None:
 
 
 def _at(instant: datetime | None) -> str | None:
+    """Format a time as ISO 8601; None stays None."""
     return instant.isoformat() if instant is not None else None
 
 
 def _count(count: rules.Count) -> dict[str, Any]:
+    """Serialise a quorum count."""
     return {"present": count.present, "base": count.base, "needed": count.needed, "met": count.met}
 
 
 def _item(hall: SessionState, item: AgendaItem) -> dict[str, Any]:
+    """Serialise an agenda item with its recusals, quorum count and motions."""
     aside = [{"name": r.name, "source": r.source, "reason": r.reason} for r in hall.recusals.get(item.id, [])]
     return {
         "number": item.number,
@@ -81,6 +84,7 @@ def _item(hall: SessionState, item: AgendaItem) -> dict[str, Any]:
 
 
 def _motion(hall: SessionState, motion: Motion) -> dict[str, Any]:
+    """Serialise a motion with its result or voting progress. Voters in a secret vote are not named."""
     names = hall.names
     seen: dict[str, Any] = {
         "number": motion.number,
@@ -111,6 +115,7 @@ def _motion(hall: SessionState, motion: Motion) -> dict[str, Any]:
 
 
 def _speaking(hall: SessionState, floor: Floor) -> dict[str, Any]:
+    """Serialise the current speech, the paused speech and the speaking queue."""
     now = floor.now
     return {
         "now": _speech(hall, now) if now is not None else None,
@@ -120,6 +125,7 @@ def _speaking(hall: SessionState, floor: Floor) -> dict[str, Any]:
 
 
 def _speech(hall: SessionState, speech: Speech) -> dict[str, Any]:
+    """Serialise a speech with its speaker and time limit."""
     until = None
     if speech.given_at is not None:
         until = speech.given_at + timedelta(seconds=hall.session.speech_seconds + speech.paused_seconds)
@@ -136,6 +142,7 @@ def _speech(hall: SessionState, speech: Speech) -> dict[str, Any]:
 
 
 def _presence(hall: SessionState) -> dict[str, list[str]]:
+    """Return the names of present members by attendance channel, and of the others under "absent"."""
     here = hall.here
     by_channel = {
         channel: [

@@ -44,6 +44,7 @@ def chair(code: str) -> Any:
 
 
 def chair_page(code: str, move: Move | None = None, extra: list[str] | None = None) -> str:
+    """Render the chair's control page for a session; raises `Refused` unless the user may chair it."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.chair", place.id, place.path), NOT_ALLOWED)
     hall = halls.load_session_state(session)
@@ -74,6 +75,7 @@ def seat(code: str) -> Any:
 
 
 def seat_page(code: str, move: Move | None = None, extra: list[str] | None = None) -> str:
+    """Render a member's own page for a session; raises `Refused` if the user is not one of its members."""
     session, place = queries.session_and_place(code)
     hall = halls.load_session_state(session)
     require(get_actor().id in hall.names, refusals.NO_SUCH_MEMBER)
@@ -104,10 +106,12 @@ def again(code: str, own: bool, form: Form) -> Page:
 
 
 def back(code: str, own: bool) -> Any:
+    """Redirect to the member's seat page if `own` is true, otherwise to the chair's page."""
     return redirect(url_for("council.seat" if own else "council.chair", code=code), 303)
 
 
 def chosen(name: str, among: Collection[str]) -> str:
+    """Return the submitted form value `name`; raises `Refused` unless it is in `among`."""
     value = request.form.get(name, "")
     require(value in among, refusals.WRONG_CHOICE)
     return value
@@ -202,6 +206,7 @@ def recuse(code: str) -> Any:
     item = queries.item(session.id, require_found(parse_integer(form.item.data or ""), refusals.WRONG_CHOICE))
 
     def do(at: datetime) -> None:
+        """Recuse each selected member from the agenda item."""
         for person in people:
             recusal_actions.recuse(get_actor(), session, item, person, form.reason.data or "", at)
 

@@ -115,12 +115,14 @@ class Watch:
                     self._asking.pop(code, None)
 
     def _fresh(self, code: str) -> Seen | None:
+        """Return a session's cached state, or None if it is missing, expired or signalled as changed."""
         known = self._known.get(code)
         if known is None or known.mark is None or time.monotonic() - known.asked >= TRUSTED:
             return None
         return known if known.mark == self._bells.mark(code) else None
 
     def _ask(self, code: str) -> Seen:
+        """Load a session's state from the database, cache it and return it, evicting the oldest entries."""
         mark, at = (
             self._bells.mark(code),
             time.monotonic(),

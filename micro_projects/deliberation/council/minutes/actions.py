@@ -95,6 +95,7 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
 
 
 def _deadline(session: CouncilSession, now: datetime) -> datetime:
+    """Return the deadline for signing the session's minutes, counted from `now`."""
     return places.due_after(now, session.minutes_days)
 
 
@@ -163,6 +164,7 @@ def signers_drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime)
 
 
 def _signers_are(session: CouncilSession, minutes: Minutes, people: Sequence[int], now: datetime) -> None:
+    """Add the drawn members as signers of the minutes and notify them."""
     for person in people:
         _add_signer(minutes, person, "member")
     told = build_message(notifications.SIGN, session=session.code, until=minutes.due_at)
@@ -170,6 +172,7 @@ def _signers_are(session: CouncilSession, minutes: Minutes, people: Sequence[int
 
 
 def _add_signer(minutes: Minutes, person_id: int, part: str) -> None:
+    """Add a signer to the current signing round; `part` is "chair" or "member"."""
     db.session.add(Signer(session_id=minutes.session_id, round=minutes.round, person_id=person_id, part=part))
     db.session.flush()
 
@@ -374,6 +377,7 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
 
 
 def _stood_motions(hall: halls.SessionState) -> list[StoodMotion]:
+    """Return the outcome and vote counts of each motion that decided an agenda item."""
     return [
         StoodMotion(
             item.purpose,
@@ -389,6 +393,7 @@ def _stood_motions(hall: halls.SessionState) -> list[StoodMotion]:
 
 
 def _correction_facts(correction: queries.Correction) -> dict[str, Any]:
+    """Return the public log facts for a correction to the minutes."""
     row = correction.row
     return {
         "note": mark_user_text(row.note),
@@ -399,6 +404,7 @@ def _correction_facts(correction: queries.Correction) -> dict[str, Any]:
 
 
 def _motion_facts(hall: halls.SessionState, item: Any, motion: Any, choice: str) -> dict[str, Any]:
+    """Return the public log facts for a motion that decided an agenda item."""
     return {
         "abstain": motion.abstentions,
         "base": motion.base,

@@ -37,6 +37,7 @@ def draft(record: Record) -> list[Paragraph]:
 
 
 def _how(record: Record) -> list[Sentence]:
+    """Draft the sentences stating when, where and under which chair the session was held."""
     session = record.hall.session
     assert session.opened_at is not None
     assert session.ended_at is not None
@@ -53,6 +54,7 @@ def _how(record: Record) -> list[Sentence]:
 
 
 def _present(record: Record) -> list[Sentence]:
+    """Draft the sentences on the opening quorum, attendance, absences and observers."""
     hall = record.hall
     opening = next(c for c in record.checks if c.occasion == "opening")
     said = [build_message(words.QUORUM, base=opening.base, needed=opening.needed, present=opening.present)]
@@ -111,10 +113,12 @@ def _end(start: datetime, end: datetime) -> Any:
 
 
 def _clock(at: datetime) -> str:
+    """Format a time as local HH:MM."""
     return f"{at.astimezone(ZONE):%H:%M}"
 
 
 def _named(text: str, names: Sequence[str]) -> list[Sentence]:
+    """Return a message listing and counting `names`, or an empty list if there are none."""
     return [build_message(text, count=len(names), names=listed(names))] if names else []
 
 
@@ -124,6 +128,7 @@ def listed(names: Iterable[str]) -> dict[str, list[str]]:
 
 
 def _ended(record: Record) -> list[Sentence]:
+    """Draft the closing sentences: decisions taken, items postponed and the final quorum count."""
     hall, session = record.hall, record.hall.session
     decided = hall.decisive()
     said = []

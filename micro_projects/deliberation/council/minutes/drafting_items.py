@@ -32,6 +32,7 @@ def items(record: Record) -> Iterator[list[Sentence]]:
 
 
 def _why_put_off(hall: SessionState, item: AgendaItem, motions: list[Motion], talked: list[Sentence]) -> str:
+    """Return the message id that explains why an agenda item was postponed."""
     if hall.overtaken(item):
         return words.OVERTAKEN
     if any(m.state == "lapsed" and m.reason == rules.REPLACED for m in motions):
@@ -48,6 +49,7 @@ def _quoted(msgid: str, facts: str) -> dict[str, Any]:
 
 
 def _head(record: Record, item: AgendaItem) -> list[Sentence]:
+    """Draft an agenda item's opening sentences: title, papers, recusals and challenges."""
     said = [build_message(words.ITEM, number=item.number, title=_quoted(item.title, item.title_facts))]
     if item.paper_hash is not None and record.hall.motions_on(item):
         said.append(build_message(words.PAPERS))
@@ -69,6 +71,7 @@ def _head(record: Record, item: AgendaItem) -> list[Sentence]:
 
 
 def _unstopped(text: str) -> str:
+    """Strip trailing full stops, semicolons and spaces."""
     return text.rstrip("。.;； ")
 
 
@@ -95,10 +98,12 @@ def _discussion(record: Record, item: AgendaItem) -> list[Sentence]:
 
 
 def _in_turn(speech: Speech) -> bool:
+    """Return whether this is an ordinary speech, neither ruled out of order nor summarised for the minutes."""
     return speech.kind == "speech" and not speech.out_of_order_reason and not speech.said
 
 
 def _unusual(hall: SessionState, speech: Speech) -> Iterator[Sentence]:
+    """Yield the sentences for a speech that was ruled out of order, was summarised or raised a point of order."""
     name = _name(hall, speech)
     if speech.out_of_order_reason:
         yield build_message(words.OUT_OF_ORDER, name=name, reason=_unstopped(speech.out_of_order_reason))
@@ -111,10 +116,12 @@ def _unusual(hall: SessionState, speech: Speech) -> Iterator[Sentence]:
 
 
 def _name(hall: SessionState, speech: Speech) -> str:
+    """Return the speaker's name, or "" if it is unknown."""
     return hall.named.get(speech.person_id, "")
 
 
 def _motion(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence]:
+    """Draft the sentences on one motion: how it was moved, who seconded it and its outcome."""
     said = [_opener(hall, item, motion)]
     if motion.seconded_by is not None and not motion.part and not _replaces(hall, item, motion):
         said.append(build_message(words.SECONDED, seconder=hall.named.get(motion.seconded_by, "")))
@@ -126,6 +133,7 @@ def _motion(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Senten
 
 
 def _opener(hall: SessionState, item: AgendaItem, motion: Motion) -> Sentence:
+    """Draft the sentence that introduces a motion and quotes its text."""
     text = _quoted(motion.text, motion.text_facts)
     if motion.kind == "recuse":
         return build_message(words.PUT_RECUSAL, text=text)
@@ -150,6 +158,7 @@ def _replaces(hall: SessionState, item: AgendaItem, motion: Motion) -> bool:
 
 
 def _vote(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence]:
+    """Draft the sentences on a motion's vote: method, quorum, counts and result."""
     counts: Mapping[str, Any] = {
         "base": motion.base,
         "quorum": motion.quorum,
@@ -173,6 +182,7 @@ def _vote(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence
 
 
 def _by_name(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence]:
+    """Draft the sentences naming how each member voted and who was present but did not vote."""
     votes, said = hall.votes.get(motion.id, []), []
     for choice in rules.VOTES:
         names = [v.name for v in votes if v.choice == choice]

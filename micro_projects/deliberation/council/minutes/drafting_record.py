@@ -83,6 +83,7 @@ def _acts(session: CouncilSession, acts: Collection[str]) -> list[tuple[JournalE
 
 
 def _quorum(session: CouncilSession) -> list[QuorumChange]:
+    """Return the moments at which the session lost or regained its quorum, from the audit trail."""
     return [
         QuorumChange(entry.at, QUORUM[entry.act], known["present"], known["needed"])
         for entry, known in _acts(session, QUORUM)
@@ -90,6 +91,7 @@ def _quorum(session: CouncilSession) -> list[QuorumChange]:
 
 
 def _noted(session: CouncilSession) -> frozenset[tuple[int, int]]:
+    """Return (item number, person id) for each recusal that someone else entered on the member's behalf."""
     return frozenset(
         (known["item"], known["person"])
         for entry, known in _acts(session, ("session.recuse",))

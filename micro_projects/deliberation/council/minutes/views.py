@@ -33,6 +33,7 @@ def minutes(code: str) -> Any:
 
 
 def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
+    """Render a session's minutes with their corrections, signatures and the forms the viewer may use."""
     session, place = queries.session_and_place(code)
     rows = minutes_actions.minutes_of(session)
     who = get_actor_or_none()
@@ -97,6 +98,7 @@ def _editing(paragraphs: int, form: Suggest) -> int:
 
 
 def _done(code: str) -> Any:
+    """Redirect to the session's minutes."""
     return redirect(url_for("council.minutes", code=code), 303)
 
 
@@ -164,6 +166,7 @@ def sign(code: str) -> Any:
     session = queries.session(code)
 
     def do(at: datetime) -> None:
+        """Sign the minutes, unless the accepted corrections changed after the page was loaded."""
         require_unchanged(_accepted(queries.suggestions(session.id)))
         minutes_actions.sign(get_actor(), session, at)
 

@@ -125,6 +125,10 @@ def record_others(
 
 
 def _cast(by: Actor, hall: SessionState, motion: Motion, person_id: int, choice: str, now: datetime) -> None:
+    """Record a member's vote.
+
+    Raises `Refused` if voting is not open or the member is absent, recused or out of turn in a roll call.
+    """
     session = hall.session
     require(motion.state == "voting" and session.state == "open", refusals.NOT_VOTING)
     require(choice in rules.VOTES, refusals.WRONG_CHOICE)
@@ -149,6 +153,7 @@ def _require_turn(hall: SessionState, motion: Motion, person_id: int) -> None:
 def _by_name(
     by: Actor, hall: SessionState, motion: Motion, person_id: int, choice: str, now: datetime
 ) -> None:
+    """Store a member's named vote, replacing their earlier vote on the motion."""
     if any(v.person_id == person_id for v in hall.votes[motion.id]):
         db.session.execute(
             update(CouncilVote)

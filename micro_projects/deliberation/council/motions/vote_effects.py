@@ -114,6 +114,7 @@ def take_effect(by: Actor, hall: SessionState, item: AgendaItem, motion: Motion,
 
 
 def _settle_challenges(by: Actor, motion: Motion, carried: bool, now: datetime) -> None:
+    """Settle the first open challenge against the recusal motion's target according to the vote."""
     assert motion.target_id is not None
     for challenge in recusal_queries.still_open(motion.item_id, motion.target_id)[:1]:
         recusal_actions.challenge_decided(challenge, carried, by, now)
@@ -194,6 +195,7 @@ def void_about_each(by: Actor, subject_ids: Sequence[int], now: datetime) -> Non
 def _disclose(
     session: CouncilSession, item: AgendaItem, motion: Motion, kind: str, sentence: Sentence, now: datetime
 ) -> None:
+    """Append an entry about a motion and its agenda item to the public log."""
     disclose_about(
         session,
         kind,

@@ -79,12 +79,14 @@ def observers_sheet(code: str) -> Any:
 
 
 def _seen_by_me(code: str) -> tuple[CouncilSession, Place]:
+    """Return the session and its community; raises `Refused` unless the user may see its observers."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "observer.see", place.id, place.path), NOT_ALLOWED)
     return session, place
 
 
 def _sheet(code: str) -> Document:
+    """Build the printable sign-in sheet for a session's observers."""
     session, place = queries.session_and_place(code)
     rows = [
         [n, o.name, _("有席位") if o.seat else _("候补"), ""]

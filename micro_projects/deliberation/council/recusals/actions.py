@@ -217,6 +217,7 @@ def settle(by: Actor, challenge: Challenge, now: datetime) -> None:
 
 
 def _end(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> None:
+    """Close a recusal challenge with the transition `act` and notify the challenger."""
     item = db.session.get_one(AgendaItem, challenge.item_id)
     session = db.session.get_one(CouncilSession, item.session_id)
     journal.apply_transition(

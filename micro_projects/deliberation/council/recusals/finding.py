@@ -79,6 +79,7 @@ def _beside(parties: Collection[int], pairs: Iterable[Pair]) -> set[int]:
 
 
 def _list_firms(asked: Asked) -> set[str]:
+    """Return the companies involved in an agenda item's subject; empty if its kind involves none."""
     return (
         set(council_hooks.list_involved_firms(asked.kind, asked.id))
         if council_hooks.list_involved_firms.is_implemented(asked.kind)
@@ -104,6 +105,7 @@ def _housemates(place_id: int, parties: Collection[int]) -> list[Pair]:
 
 @built_once
 def _households(place_id: int, parties: Sequence[int]) -> Select[int, int]:
+    """Build the query pairing each party with everyone on the roll in the same household, the party included."""
     party = aliased(RollEntry)
     query = select(party.person_id, RollEntry.person_id).join(
         party, and_(party.place_id == RollEntry.place_id, party.household == RollEntry.household)
@@ -118,6 +120,7 @@ def _households(place_id: int, parties: Sequence[int]) -> Select[int, int]:
 
 
 def _in_force(place_id: int, on: date) -> tuple[ColumnElement[bool], ...]:
+    """Return the SQL conditions for a community's declared interests that are in force on a date."""
     return (
         Interest.place_id == place_id,
         Interest.since_on <= on,
@@ -133,6 +136,7 @@ def _kin(place_id: int, parties: Collection[int], on: date) -> list[Pair]:
 
 @built_once
 def _declared_kin(place_id: int, parties: Sequence[int], on: date) -> Executable:
+    """Build the query for declared family ties in force that involve any of `parties`."""
     return select(Interest.person_id, Interest.kin_id).where(
         *_in_force(place_id, on),
         Interest.kin_id.is_not(None),
@@ -158,6 +162,7 @@ def _homes(place_id: int, on: date) -> list[tuple[int, At]]:
 
 @built_once
 def _points(place_id: int, on: date) -> Executable:
+    """Build the query for declared property locations in force, each with its owner's wrapped key."""
     return (
         select(Interest.person_id, Interest.point, PersonKey.wrapped)
         .join(PersonKey, PersonKey.person_id == Interest.person_id)

@@ -36,6 +36,7 @@ class Declared(NamedTuple):
 
 
 def _asked() -> tuple[Any, ...]:
+    """Return the columns selected for the register of interests; a location shows only as present or not."""
     return (
         Interest.id,
         Interest.person_id,
@@ -83,6 +84,7 @@ def undeclared(person_id: int, place_ids: Sequence[int]) -> list[str]:
 
 @built_once
 def _undeclared(person_id: int, place_ids: Sequence[int]) -> Executable:
+    """Build the query for the codes of the given communities in which the person has no current declaration."""
     said = select(Interest.id).where(
         Interest.place_id == Place.id, Interest.person_id == person_id, Interest.until_on.is_(None)
     )

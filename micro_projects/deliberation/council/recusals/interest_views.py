@@ -52,6 +52,9 @@ def interests(place: str) -> Any:
     require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
 
     def then(row: Interest) -> str:
+        """Return the next URL: the map page for a property if the community has a map, otherwise the interests
+        page.
+        """
         if row.kind == "property" and map_queries.in_force(community.id) is not None:
             return url_for("council.interest_point", place=place, interest=row.id)
         return url_for("council.interests", place=place)
@@ -77,6 +80,7 @@ def interests(place: str) -> Any:
 
 
 def _own_page(place: Place, form: DeclareInterest, extra: Any = None) -> str:
+    """Render the signed-in member's declared interests and the declaration form."""
     return render_template(
         "deliberation/council/recusals/interests.html",
         place=place,

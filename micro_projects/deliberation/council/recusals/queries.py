@@ -39,6 +39,7 @@ class OpenChallenge(NamedTuple):
 
 @cache
 def _challenges() -> Select[*tuple[Any, ...]]:
+    """Build the base query for recusal challenges, with the item number and both people's names."""
     target, by = aliased(Person), aliased(Person)
     return (
         select(
@@ -70,6 +71,7 @@ def open_challenges(item_id: int) -> list[OpenChallenge]:
 
 @built_once
 def _open_challenges(item_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for an agenda item's open recusal challenges."""
     return _challenges().where(Challenge.item_id == item_id, Challenge.state == "open")
 
 
@@ -164,6 +166,9 @@ def by_the_office(item_ids: Sequence[int]) -> list[tuple[int, int]]:
 
 @built_once
 def _by_the_office(item_ids: Sequence[int]) -> Select[int, int]:
+    """Build the query for (item id, person id) of recusals the sub-district granted on the same subject and
+    purpose.
+    """
     before = aliased(AgendaItem)
     return (
         select(AgendaItem.id, NotNullable(Motion.target_id))

@@ -35,6 +35,7 @@ def recusals(code: str) -> Any:
 
 
 def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any = None) -> str:
+    """Render a session's recusals and challenges, with the form for challenging a member."""
     who, items = get_actor_or_none(), recusal_queries.items(session.id)
     members = member_queries.members_of(session)
     open_items = [i for i in items if i.state == "waiting" and i.purpose not in rules.NO_RECUSAL]
@@ -92,6 +93,7 @@ def challenge(code: str) -> Any:
     form.member.choices = [none, *(SelectChoice(m.token, m.name) for m in member_queries.members_of(session))]
 
     def do(at: datetime) -> Any:
+        """Submit the recusal challenge against the selected member."""
         member = require_found(queries.person_id(form.member.data), recusal_rules.NO_CHALLENGE)
         item = queries.item(session.id, int(form.item.data))
         recusal_actions.challenge(get_actor(), session, item, member, form.reason.data.strip(), at)

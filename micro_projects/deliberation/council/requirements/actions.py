@@ -111,6 +111,7 @@ def _signer(by: Actor, requirement: Requirement, entry_code: str) -> int:
 
 
 def _reach(by: Actor, requirement: Requirement, signed: int, now: datetime) -> None:
+    """Mark a petition as having enough signatures, set the deadline to convene, notify moderators and publish it."""
     until = places.due_after(now, requirement.days)
     requirement.due_at = until
     journal.apply_transition(requirement, rules.REQUIREMENT, "reach", by=by, at=now, signed=signed)
@@ -155,6 +156,7 @@ def lapse(by: Actor, requirement: Requirement, now: datetime) -> None:
 
 
 def _disclose(requirement: Requirement, kind: str, sentence: Sentence, now: datetime, signed: int) -> None:
+    """Append an entry about a session petition to the public log."""
     disclose(
         kind,
         sentence,

@@ -223,6 +223,7 @@ def void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -
 
 
 def _void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -> None:
+    """Void a by-election and publish the reason; raises `Refused` if `by` is a candidate in it."""
     standing = seat_queries.candidates(row.id)
     own = seat_rules.OWN_VOID if row.state == "announced" else seat_rules.OWN_ELECTION
     require(all(c.row.person_id != by.id for c in standing), own)
@@ -241,6 +242,7 @@ def _void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) 
 
 
 def _counts(row: ByElection, standing: Sequence[Standing]) -> dict[str, object]:
+    """Return the public log facts for a by-election: method, turnout and votes per candidate."""
     return {
         "chosen": row.how,
         "counts": [

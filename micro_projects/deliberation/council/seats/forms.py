@@ -26,6 +26,7 @@ from micro_projects.web.forms import Form, ValidationError, at_most, required, t
 
 
 def _named(typed: str | None) -> str | None:
+    """Return the input, or "" if it is only a placeholder with no content."""
     return "" if adds_nothing(typed) else typed
 
 

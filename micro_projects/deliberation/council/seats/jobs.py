@@ -21,10 +21,12 @@ from micro_projects.web.formatting import ZONE
 
 
 def _day(now: datetime) -> date:
+    """Return the local date of `now`."""
     return now.astimezone(ZONE).date()
 
 
 def _start(on: date) -> datetime:
+    """Return local midnight at the start of the date."""
     return datetime.combine(on, time(), ZONE)
 
 

@@ -126,6 +126,7 @@ def resign(by: Actor, place: Place, on: date, now: datetime) -> None:
 
 
 def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: datetime) -> None:
+    """End a member's term on `on`, cancel its renewals, publish the departure and record any vacancy."""
     holding = require_found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
     require(on > holding.from_on, TERM_OF_NO_DAY)
     # a past session's quorum base must not change

@@ -71,6 +71,7 @@ def next_aside(place_id: int, person_id: int) -> list[Aside]:
 
 @built_once
 def _select_next_aside(place_id: int, person_id: int) -> Select[str, datetime, int, str, str, str, str]:
+    """Build the query for a person's recusals in a community's upcoming or running sessions."""
     return (
         select(
             SubjectRow.code,
@@ -100,6 +101,7 @@ def challenged(person_id: int) -> list[tuple[str, int, datetime]]:
 
 @built_once
 def _challenged(person_id: int) -> Executable:
+    """Build the query for items in upcoming or running sessions on which the person faces an open challenge."""
     query = (
         select(SubjectRow.code, AgendaItem.number, CouncilSession.starts_at)
         .join(CouncilSession, CouncilSession.id == SubjectRow.id)

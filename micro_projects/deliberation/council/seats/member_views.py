@@ -59,10 +59,12 @@ def members(place: str) -> Any:
 
 
 def _require(act_name: str, place: Place) -> None:
+    """Raise `Refused` unless the user has the permission `act_name` in this area."""
     require(may(get_actor(), act_name, place.id, place.path), NOT_ALLOWED)
 
 
 def _add_form(place: Place) -> AddMember:
+    """Build the form for adding a member, offering the seats that are vacant or whose term ends soon."""
     form = AddMember()
     soon = today() + seat_rules.TERM_ENDING
     taken = {m.number for m in queries.members(place.id, today()) if m.until_on is None or m.until_on > soon}
@@ -92,6 +94,7 @@ def add_member_post(place: str) -> Any:
     form = _add_form(community)
 
     def do(at: datetime) -> Any:
+        """Add the account named in the form as a council member."""
         account = require_found(people.account(form.login.data), refusals.NO_ACCOUNT)
         member_actions.add_member(
             get_actor(),
@@ -114,6 +117,7 @@ def add_member_post(place: str) -> Any:
 
 
 def _page(template: str, place: Place, form: Any, refused: Refused | None = None, **more: Any) -> str:
+    """Render a form template from the seats folder, with the error message if there is one."""
     extra = format_refusal_lines(refused) if refused else None
     return render_template(
         f"deliberation/council/seats/{template}.html", place=place, form=form, extra=extra, **more

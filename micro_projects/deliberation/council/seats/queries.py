@@ -33,6 +33,7 @@ def seats(place_id: int, on: date) -> Sequence[CouncilSeat]:
 
 @built_once
 def _select_seats(place_id: int, on: date) -> Select[CouncilSeat]:
+    """Build the query for a community's council seats that exist on a date, by number."""
     query = select(CouncilSeat).where(
         CouncilSeat.place_id == place_id,
         CouncilSeat.from_on <= on,
@@ -54,6 +55,7 @@ def number_taken(place_id: int, number: int) -> bool:
 
 @built_once
 def _number_taken(place_id: int, number: int) -> Select[int]:
+    """Build the query for the ids of a community's seats with this number."""
     return select(CouncilSeat.id).where(CouncilSeat.place_id == place_id, CouncilSeat.number == number)
 
 
@@ -83,6 +85,7 @@ def in_office(place_id: int, from_on: date, until_on: date | None) -> set[int]:
 
 
 def _during(from_on: date, until_on: date | None) -> ColumnElement[bool]:
+    """Return the SQL condition for role holdings that overlap the period; None means no end date."""
     lasts = and_(RoleHolding.until_on > from_on, RoleHolding.until_on > RoleHolding.from_on)
     return and_(RoleHolding.from_on < (until_on or LATEST), or_(RoleHolding.until_on.is_(None), lasts))
 
@@ -125,6 +128,7 @@ def open_vacancy(seat_id: int) -> Vacancy | None:
 
 @built_once
 def _open_vacancy(seat_id: int) -> Select[Vacancy]:
+    """Build the query for a seat's unfilled vacancy."""
     return select(Vacancy).where(Vacancy.seat_id == seat_id, Vacancy.filled_at.is_(None))
 
 
@@ -149,6 +153,7 @@ def unnoted(on: date) -> list[Empty]:
 
 @built_once
 def _unnoted(on: date) -> Select[int, date]:
+    """Build the query for seats that are vacant on a date but have no vacancy recorded."""
     return select_unnoted(on)
 
 
@@ -292,6 +297,7 @@ def waiting_in(paths: Sequence[str]) -> list[tuple[Place, ByElection, int]]:
 
 @built_once
 def _waiting(below: Sequence[str]) -> Executable:
+    """Build the query for announced or counted by-elections in or below the given area paths."""
     return (
         select(Place, ByElection, CouncilSeat.number)
         .join(Place, Place.id == ByElection.place_id)
@@ -307,6 +313,7 @@ def vacancies_in(paths: Sequence[str]) -> list[tuple[Place, CouncilSeat, Vacancy
 
 @built_once
 def _vacancies(below: Sequence[str]) -> Executable:
+    """Build the query for unfilled vacancies with no by-election under way, in or below the given area paths."""
     started = select(ByElection.id).where(
         ByElection.seat_id == Vacancy.seat_id, ByElection.state.in_(("announced", "counted"))
     )

@@ -38,6 +38,7 @@ def council_seat(place: str, number: int) -> Any:
 
 
 def _seat_page(place: Place, number: int, **more: Any) -> str:
+    """Render a council seat with its terms, vacancy and by-elections."""
     seat, who = seat_queries.seat(place.id, number), get_actor_or_none()
     elections = seat_queries.by_elections(place.id, seat.id)
     latest = elections[0] if elections else None
@@ -100,10 +101,12 @@ def announce(place: str, number: int) -> Any:
     seat = seat_queries.seat(community.id, number)
 
     def do(at: datetime) -> None:
+        """Announce the by-election described in the form."""
         said = (form.how.data, form.held_on.data, form.venue.data, form.until_on.data, form.logins())
         seat_election_actions.announce(get_actor(), community, seat, *said, at)
 
     def page(refused: Refused | None) -> str:
+        """Render the form for announcing a by-election, with any error."""
         return render_template(
             "deliberation/council/seats/by_election.html",
             place=community,
@@ -116,6 +119,7 @@ def announce(place: str, number: int) -> Any:
 
 
 def _back(place: str, number: int) -> Any:
+    """Redirect to the council seat's page."""
     return redirect(url_for("council.council_seat", place=place, number=number), 303)
 
 
@@ -195,9 +199,11 @@ def not_certified(place: str, number: int) -> Any:
 
 
 def _void(place: str, number: int) -> Any:
+    """Handle the form that voids a seat's latest by-election."""
     community, form = places.community(place), Void()
 
     def do(at: datetime) -> Any:
+        """Void the seat's latest by-election with the submitted reason."""
         row = _latest(community, number)
         seat_election_actions.void(get_actor(), community, row, form.reason.data, at)
 

@@ -99,6 +99,7 @@ def drop(motion: Motion) -> None:
 
 
 def _end(motion: Motion) -> None:
+    """Delete a secret vote's sealed ballots, one-time codes and record, and destroy its key after the commit."""
     secret_keys.destroy_after_commit(db.session.get_one(SecretVote, motion.id).public_key)
     for table in (SecretSealed, SecretSlip, SecretVote):
         db.session.execute(delete(table).where(table.motion_id == motion.id))
@@ -156,6 +157,7 @@ def vote_by_slip(
 
 
 def _require_secret(hall: SessionState, motion: Motion) -> None:
+    """Raise `Refused` unless a secret vote on the motion is under way in an open session."""
     running = motion.state == "voting" and motion.form == "secret" and hall.session.state == "open"
     require(running, refusals.NOT_VOTING)
 

@@ -71,6 +71,7 @@ def tablet(code: str) -> Any:
 
 
 def _tablet(code: str, errors: list[str] | None = None, status: int = 200) -> Response:
+    """Render the shared tablet's secret voting page as an uncacheable response."""
     session, place = queries.session_and_place(code)
     page = render_template(
         "deliberation/council/vote_tablet.html",

@@ -313,10 +313,12 @@ def _tell_officers(session: CouncilSession, now: datetime) -> None:
 
 
 def _leave_rest(by: Actor, hall: SessionState, now: datetime) -> None:
+    """Postpone every agenda item that is still waiting or open."""
     _leave(by, hall, [item for item in hall.items if item.state in ("waiting", "open")], now)
 
 
 def _leave(by: Actor, hall: SessionState, items: Sequence[AgendaItem], now: datetime) -> None:
+    """Postpone the agenda items and let their pending motions lapse."""
     lapse(by, [motion for item in items for motion in hall.pending(item)], now)
     journal.move_each(items, rules.ITEM, "put_off", by=by, at=now)
 

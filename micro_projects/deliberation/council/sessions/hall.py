@@ -306,15 +306,18 @@ def as_called(session: CouncilSession, items: list[AgendaItem]) -> SessionState:
 
 @built_once
 def _items(session_id: int) -> Select[AgendaItem]:
+    """Build the query for a session's agenda items in order."""
     return select(AgendaItem).where(AgendaItem.session_id == session_id).order_by(AgendaItem.number)
 
 
 @built_once
 def _motions(session_id: int) -> Select[Motion]:
+    """Build the query for a session's motions in order."""
     return select(Motion).where(Motion.session_id == session_id).order_by(Motion.number)
 
 
 def _recusals(session_id: int, names: Mapping[int, str]) -> dict[int, list[Stood]]:
+    """Return a session's recusals by agenda item id."""
     found: dict[int, list[Stood]] = defaultdict(list)
     for item_id, person_id, name, source, reason in db.session.execute(*_stood(session_id)):
         found[item_id].append(Stood(person_id, names.get(person_id, name), source, reason))
@@ -323,6 +326,7 @@ def _recusals(session_id: int, names: Mapping[int, str]) -> dict[int, list[Stood
 
 @built_once
 def _stood(session_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for a session's recusals, with each member's name."""
     return (
         select(Recusal.item_id, Recusal.person_id, Person.public_name, Recusal.source, Recusal.reason)
         .join(AgendaItem, AgendaItem.id == Recusal.item_id)
@@ -360,6 +364,7 @@ def _votes(
 
 @built_once
 def _cast_and_said(session_id: int) -> CompoundSelect[Any]:
+    """Build one union query for a session's votes, secret-vote marks, roll-call passes, apologies and speeches."""
     cast = _on_motions(CouncilVote, "vote", CouncilVote.choice, CouncilVote.entered_by, CouncilVote.id)
     marked = _on_motions(SecretMark, "mark", literal(""), literal(0), literal(0))
     passed = _on_motions(RollPass, "pass", literal(""), RollPass.round, literal(0))
@@ -370,6 +375,7 @@ def _cast_and_said(session_id: int) -> CompoundSelect[Any]:
 
 
 def _apologies(session_id: int) -> Select[Any]:
+    """Build the branch of the session's union query that selects apologies for absence."""
     return (
         select(literal("apology"), literal(0), Apology.person_id, Person.public_name)
         .add_columns(literal(""), literal(0), literal(0))
@@ -391,6 +397,7 @@ def _speeches(session_id: int) -> Select[Any]:
 
 
 def _on_motions(table: Any, what: str, choice: Any, number: Any, place: Any) -> Select[Any]:
+    """Build the branch of the session's union query that selects `table`'s per-motion rows, labelled `what`."""
     return (
         select(
             literal(what).label("what"),

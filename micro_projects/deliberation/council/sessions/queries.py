@@ -171,6 +171,7 @@ def motion(session_id: int, number: int) -> Motion:
 
 @built_once
 def _motion(session_id: int, number: int) -> Select[Motion]:
+    """Build the query for a session's motion with this number."""
     return select(Motion).where(Motion.session_id == session_id, Motion.number == number)
 
 
@@ -218,6 +219,7 @@ def suggestions(session_id: int) -> list[Correction]:
 
 @built_once
 def _select_suggestions(session_id: int) -> Select[Suggestion, str]:
+    """Build the query for the suggested corrections to a session's minutes, with their authors' names."""
     query = select(Suggestion, Person.public_name).join(Person, Person.id == Suggestion.by_id)
     return query.where(Suggestion.session_id == session_id).order_by(Suggestion.number)
 

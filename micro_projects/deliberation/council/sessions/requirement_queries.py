@@ -29,6 +29,7 @@ def requirements(place_id: int) -> list[tuple[Requirement, int]]:
 
 @built_once
 def _select_requirements(place_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for a community's open or reached session petitions with signature counts, newest first."""
     signed = (
         select(func.count())
         .where(RequirementSignature.requirement_id == Requirement.id)

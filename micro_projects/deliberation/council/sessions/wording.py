@@ -37,6 +37,7 @@ def _quotes(facts: dict[str, Any], lang: str) -> dict[str, Any]:
 
 
 def _quote(value: Any, lang: str) -> Any:
+    """Render a nested stored message without its final punctuation; return any other value unchanged."""
     if not isinstance(value, dict) or "msgid" not in value:
         return value
     msgid = value["msgid"]

@@ -25,6 +25,7 @@ def lapse(by: Actor, hall: SessionState, floor: Floor, now: datetime) -> bool:
     may = {m.person_id for m in hall.entitled(item)} if item is not None else set()
 
     def goes_on(speech: Speech) -> bool:
+        """Return whether the speech belongs to the current item and its speaker may still speak."""
         return item is not None and speech.item_id == item.id and speech.person_id in may
 
     changed = False
@@ -42,6 +43,7 @@ def lapse(by: Actor, hall: SessionState, floor: Floor, now: datetime) -> bool:
 
 
 def end_speech(by: Actor, session: CouncilSession, speech: Speech, now: datetime) -> None:
+    """End a speech and record its duration. After a point of order, the interrupted speech resumes."""
     assert speech.given_at is not None
     resume_speech(speech, now)
     speech.ended_at = now

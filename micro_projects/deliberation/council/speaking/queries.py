@@ -68,6 +68,7 @@ def speeches(session_id: int) -> Sequence[Speech]:
 
 @built_once
 def _speeches(session_id: int) -> Select[Speech]:
+    """Build the query for a session's speeches in order."""
     return select(Speech).where(Speech.session_id == session_id).order_by(Speech.number)
 
 

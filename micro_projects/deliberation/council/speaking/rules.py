@@ -30,6 +30,7 @@ def in_order(waiting: Iterable[Asked], here: Mapping[int, int], before: Mapping[
     """
 
     def turn(asked: Asked) -> tuple[bool, int, int, datetime, int]:
+        """Return the sort key of a request to speak: points of order, then least speaking so far, then earliest."""
         if asked.kind == "point_of_order":
             return (False, 0, 0, asked.asked_at, asked.number)
         who = asked.person_id

@@ -97,4 +97,5 @@ def _own(person_id: int) -> bool:
 
 
 def _by_chair(code: str, form: Form, do: Callable[[datetime], object]) -> Any:
+    """Validate the form, run `do` in a write transaction and return to the chair's page."""
     return handle_form(form, do, again(code, False, form), lambda _: back(code, False), within=begin_write)

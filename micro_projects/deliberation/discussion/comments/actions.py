@@ -103,6 +103,9 @@ def _say(
     now: datetime,
     entry: RollEntry | None,
 ) -> Comment:
+    """Store and return a comment or reply; raises `Refused` if discussion is closed or the posting limit is
+    reached.
+    """
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     words = clean_contribution(words, own_rules.LONGEST)
     speaker = speaker_of(by, proposal, entry)
@@ -128,6 +131,7 @@ def _say(
 
 
 def _write(comment: Comment, number: int, words: str, correction: bool, now: datetime) -> CommentText:
+    """Store and return a numbered version of a comment's text."""
     row = CommentText(
         comment_id=comment.id,
         number=number,

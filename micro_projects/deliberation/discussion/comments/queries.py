@@ -75,6 +75,7 @@ def threads(
 
 @built_once
 def _threads(proposal_id: int, limit: int) -> Select[Comment, str, int]:
+    """Build the query for a proposal's newest top-level comments, with author names and reply counts."""
     answered = get_alias(Comment, "answered")
     count = select(func.count()).where(answered.parent_id == Comment.id).correlate(Comment).scalar_subquery()
     return (
@@ -88,6 +89,7 @@ def _threads(proposal_id: int, limit: int) -> Select[Comment, str, int]:
 
 @built_once
 def _texts_of(ids: Sequence[int]) -> Select[CommentText]:
+    """Build the query for every text version of the given comments, oldest first."""
     query = select(CommentText).where(CommentText.comment_id.in_(ids))
     return query.order_by(CommentText.comment_id, CommentText.number)
 
@@ -106,11 +108,13 @@ def thread(comment: Comment, after: int, limit: int, viewer: int | None) -> Spok
 
 
 def _first_replies(ids: Sequence[int]) -> list[tuple[Comment, str]]:
+    """Return the first `REPLIES_SHOWN` replies to each comment, with their authors' names."""
     return [(r[0], r[1]) for r in db.session.execute(*_first_replies_query(ids))]
 
 
 @built_once
 def _first_replies_query(ids: Sequence[int]) -> Executable:
+    """Build the query for the first `REPLIES_SHOWN` replies to each comment, with their authors' names."""
     rank = func.row_number().over(partition_by=Comment.parent_id, order_by=Comment.id)
     inner = select(Comment.id, rank.label("rank")).where(Comment.parent_id.in_(ids)).subquery()
     return (
@@ -133,6 +137,7 @@ def _with_replies(
         texts[text.comment_id].append(text)
 
     def spoken(comment: Comment, name: str, more: int = 0, under: tuple[Spoken, ...] = ()) -> Spoken:
+        """Build a comment's display record. The text of a hidden comment is included only for its author."""
         stands = standing[("comment", comment.id)]
         shown = stands.hidden is None or viewer == comment.author_id
         words = tuple(texts[comment.id]) if shown else ()
@@ -197,6 +202,7 @@ def said(ids: Sequence[int]) -> dict[int, ContributionText]:
 
 
 def _newest_number() -> Any:
+    """Return a correlated subquery for the number of a comment's latest text version."""
     inner = get_alias(CommentText, "newest")
     newest = select(func.max(inner.number)).where(inner.comment_id == CommentText.comment_id)
     return newest.correlate(CommentText).scalar_subquery()
@@ -226,6 +232,7 @@ def arguments(ids: Sequence[int]) -> dict[int, dict[str, int]]:
 
 
 def _questions(ids: Sequence[int]) -> dict[int, dict[str, int]]:
+    """Count each proposal's visible, unanswered and hidden questions, by proposal id."""
     gone = Question.id.in_(conduct.hidden_ids("question"))
     query = (
         select(Question.proposal_id, gone, func.count(), func.count(Answer.question_id))
@@ -250,6 +257,7 @@ def shown(ids: Sequence[int], most: int) -> Mapping[int, list[tuple[str, str]]]:
 
 @built_once
 def _select_shown(ids: Sequence[int], most: int) -> Select[int, str, str]:
+    """Build the query for the stance and current text of each proposal's `most` newest visible top-level comments."""
     rank = func.row_number().over(partition_by=Comment.proposal_id, order_by=Comment.id.desc())
     inner = (
         select(Comment.id, rank.label("rank"))

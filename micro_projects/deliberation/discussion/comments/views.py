@@ -69,6 +69,7 @@ def say(code: str, form: SayingForm) -> Any:
     proposal = proposals.by_code(code)
 
     def do(at: datetime) -> None:
+        """Post the form as a question if it has an addressee, otherwise as a comment."""
         more: Any = {
             "entry": resident(form.resident.data, proposal.place_id),
             "photo": form.photo.prepared,
@@ -126,6 +127,7 @@ def _parts(code: str, chosen: str) -> list[tuple[str, str, bool]]:
 
 
 def _open_sheet(code: str) -> ProposalPage:
+    """Load a proposal's page data; raises `Refused` if the proposal has not been given a number yet."""
     sheet = proposal_pages.load_proposal_page(code)
     require(sheet.proposal.number is not None, proposal_rules.NO_PROPOSAL)
     return sheet
@@ -172,6 +174,7 @@ def reply(code: str, token: str) -> Any:
     form, proposal = ReplyForm(), proposals.by_code(code)
 
     def do(at: datetime) -> None:
+        """Post the submitted reply to the comment."""
         entry = resident(form.resident.data, proposal.place_id)
         parent = queries.by_token(token, proposal.id)
         actions.reply(get_actor(), proposal, parent, form.text.data, at, entry=entry)
@@ -186,6 +189,7 @@ def reply(code: str, token: str) -> Any:
 
 
 def _thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any:
+    """Render a top-level comment with one page of its replies and the reply form."""
     actor, sheet = get_actor_or_none(), _open_sheet(code)
     comment = queries.by_token(token, sheet.proposal.id)
     require(comment.parent_id is None, own_rules.NO_COMMENT)
@@ -221,6 +225,7 @@ def revise_post(code: str, token: str) -> Any:
     require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)
 
     def do(at: datetime) -> None:
+        """Save the edited text of the comment."""
         correcting = request.form.get("correcting") == "yes"
         actions.revise(get_actor(), sheet.proposal, comment, form.text.data, at, correcting=correcting)
 
@@ -236,6 +241,7 @@ def revise_post(code: str, token: str) -> Any:
 def _revise_page(
     sheet: ProposalPage, comment: Comment, token: str, form: RevisionForm, extra: Any = ()
 ) -> str:
+    """Render the form for editing a comment."""
     return render_template(
         "deliberation/discussion/comments/revise.html",
         sheet=sheet,

@@ -156,11 +156,13 @@ def _require_in_time(by: Actor, proposal: Proposal, kind: str) -> None:
 
 
 def _require_items(items: Sequence[Item]) -> None:
+    """Raise `Refused` unless there are 1 to `MOST_ITEMS` line items with a positive total."""
     fits = 0 < len(items) <= opinion_rules.MOST_ITEMS
     require(fits and opinion_rules.total(items).fen > 0, opinion_rules.ITEMS_NEEDED)
 
 
 def _write(by: Actor, proposal: Proposal, given: Given, now: datetime) -> Opinion:
+    """Store and return a professional opinion with its line items and files, and notify the proposal's author."""
     row = Opinion(
         proposal_id=proposal.id,
         version=proposal.version,
@@ -185,6 +187,7 @@ def _write(by: Actor, proposal: Proposal, given: Given, now: datetime) -> Opinio
 
 
 def _item(row: Opinion, number: int, item: Item) -> OpinionItem:
+    """Build the database row for one line item of a price opinion."""
     return OpinionItem(
         opinion_id=row.id,
         number=number,
@@ -197,11 +200,13 @@ def _item(row: Opinion, number: int, item: Item) -> OpinionItem:
 
 
 def _named(row: Opinion, proposal: Proposal) -> dict[str, object]:
+    """Return the message parameters for an opinion: the proposal's code, title and version, and any price."""
     named: dict[str, object] = {"code": proposal.code, "title": proposal.title, "version": row.version}
     return named | ({"price": row.price} if row.price is not None else {})
 
 
 def _disclose(row: Opinion, proposal: Proposal, sentence: Sentence, now: datetime) -> None:
+    """Publish a professional opinion, with its line items and files, in the public log."""
     disclose_about(
         proposal,
         "proposal.opinion",

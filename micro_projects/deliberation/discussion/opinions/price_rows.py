@@ -48,6 +48,7 @@ class Item:
 
 
 def _short(value: Value, _: ColumnFormat) -> str:
+    """Parse a cell as one short line of text; raises `CellError` if it is empty or too long."""
     typed = text.clean_line(kinds.compact(value) if isinstance(value, float) else str(value))
     if not 0 < len(typed) <= LONGEST:
         raise CellError(TOO_LONG)
@@ -55,6 +56,7 @@ def _short(value: Value, _: ColumnFormat) -> str:
 
 
 def _quantity(value: Value, _: ColumnFormat) -> int:
+    """Parse a cell as a positive quantity in thousandths; raises `CellError` if it is invalid."""
     typed = kinds.compact(value)
     plain = typed.replace(",", "") if re.fullmatch(r"[0-9]{1,3}(,[0-9]{3})+(\.[0-9]+)?", typed) else typed
     exact = Decimal(plain) * 1000 if re.fullmatch(r"[0-9]{1,9}(\.[0-9]{1,12})?", plain) else Decimal(0)
@@ -64,6 +66,7 @@ def _quantity(value: Value, _: ColumnFormat) -> int:
 
 
 def _price(value: Value, written: ColumnFormat) -> Money:
+    """Parse a cell as a unit price, ignoring a "/unit" suffix; raises `CellError` if it is invalid."""
     typed = kinds.compact(value)
     try:
         price = kinds.money(
@@ -117,6 +120,7 @@ def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> Read:
 
 
 def _without_headings(book: Workbook) -> Read:
+    """Parse a table with no header row as item, unit, quantity and unit price, skipping totals and footers."""
     rows: list[Row] = []
     faults: list[Fault] = []
     passed = []

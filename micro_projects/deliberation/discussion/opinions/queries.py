@@ -74,6 +74,7 @@ def in_force(ids: Sequence[int]) -> dict[int, InForce]:
 
 @built_once
 def _in_force(ids: Sequence[int]) -> Select[Opinion]:
+    """Build the query for the opinions given on the current version of each proposal, oldest first."""
     return (
         select(Opinion)
         .join(Proposal, (Proposal.id == Opinion.proposal_id) & (Proposal.version == Opinion.version))
@@ -161,6 +162,7 @@ def held(proposal: Proposal) -> bool:
 
 @built_once
 def _held(proposal_id: int) -> Select[bool]:
+    """Build the query for whether a D1 notice is holding the proposal back."""
     return select(notices.holding("D1", proposal_id))
 
 
@@ -186,6 +188,7 @@ def before_council(place_id: int, only: int | None = None) -> list[Due]:
 
 @built_once
 def _before_council(place_id: int, only: int | None, *, one: bool) -> Select[Proposal, Cycle, bytes]:
+    """Build the query for a community's proposals ready for the council, or for proposal `only` if `one` is true."""
     owed = select(Rerun.proposal_id).where(Rerun.settled_at.is_(None))
     query = (
         select(Proposal, Cycle, ProposalVersion.text_hash)
@@ -240,6 +243,7 @@ def _to_judge(paths: Sequence[str], person_id: int | None) -> Select[Proposal, d
 
 
 def _awaited(query: Select[Proposal, datetime, Cycle]) -> list[Awaited]:
+    """Run the query and return the proposals that still lack an assessment or a legality opinion."""
     rows = db.session.execute(query).all()
     known = in_force([row[0].id for row in rows]) if rows else {}
     found = []
@@ -253,6 +257,7 @@ def _awaited(query: Select[Proposal, datetime, Cycle]) -> list[Awaited]:
 
 
 def _given(kind: str) -> Exists:
+    """Return the SQL condition that a proposal's current version has an opinion of this kind."""
     there = (Opinion.proposal_id == Proposal.id, Opinion.version == Proposal.version, Opinion.kind == kind)
     return select(Opinion.id).where(*there).correlate(Proposal).exists()
 

@@ -106,6 +106,7 @@ def opinion_post(code: str, opinion_kind: str) -> Any:
     form = _form(opinion_kind, proposal)
 
     def do(at: datetime) -> None:
+        """Record the submitted opinion, unless the proposal changed after the page was loaded."""
         require_unchanged(proposal.version)
         opinion_actions.give_opinion(get_actor(), proposal, _given(opinion_kind, form, proposal, at), at)
 
@@ -119,6 +120,7 @@ def opinion_post(code: str, opinion_kind: str) -> Any:
 
 
 def _given(kind: str, form: Any, proposal: Proposal, at: datetime) -> Given:
+    """Build the opinion's data from the form, storing the uploaded attachment if there is one."""
     kept = []
     if form.document.prepared is not None:
         with force_chinese():
@@ -141,6 +143,7 @@ def _given(kind: str, form: Any, proposal: Proposal, at: datetime) -> Given:
 
 
 def _opinion_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
+    """Render the form for giving a professional opinion of this kind."""
     return _office_page(
         "deliberation.opinion", "deliberation/discussion/opinion.html", code, form, extra, kind
     )
@@ -160,6 +163,7 @@ def quotation_post(code: str) -> Any:
     form, proposal = QuotationForm(), proposals.by_code(code)
 
     def do(at: datetime) -> None:
+        """Record the commissioned quotation, unless the proposal changed after the page was loaded."""
         require_unchanged(proposal.version)
         who, items, text = form.who.data, form.items.items, form.text.data or ""
         opinion_actions.commission_quotation(get_actor(), proposal, who, items, text, at)
@@ -174,12 +178,14 @@ def quotation_post(code: str) -> Any:
 
 
 def _quotation_page(code: str, form: Any, extra: Any = ()) -> str:
+    """Render the form for entering a commissioned quotation."""
     return _office_page(
         "deliberation.quotation", "deliberation/discussion/quotation.html", code, form, extra, "price"
     )
 
 
 def _office_page(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str) -> str:
+    """Render an opinion or quotation form; raises `Refused` without permission or with a conflict of interest."""
     sheet = proposal_pages.load_proposal_page(code)
     p = sheet.proposal
     require(may(get_actor(), act_name, p.place_id, p.path), NOT_ALLOWED)

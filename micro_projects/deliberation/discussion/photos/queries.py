@@ -22,6 +22,7 @@ def beside(comments: Sequence[int], questions: Sequence[int]) -> dict[tuple[str,
 
 @built_once
 def _beside(comments: Sequence[int], questions: Sequence[int]) -> Select[str, int, File]:
+    """Build the query for the photos attached to the given comments and questions."""
     wanted = (("comment", comments), ("question", questions))
     those = or_(*(and_(SaidPhoto.kind == kind, SaidPhoto.said_id.in_(ids)) for kind, ids in wanted))
     query = select(SaidPhoto.kind, SaidPhoto.said_id, File).join(File, File.id == SaidPhoto.file_id)

@@ -143,6 +143,7 @@ def note_unanswered(by: Actor, question: Question, proposal: Proposal, now: date
 
 
 def _owing(question: Question, proposal: Proposal, now: datetime) -> Sequence[int]:
+    """Return the ids of those who must answer: the proposal's author or the holders of the role addressed."""
     if question.to_role == own_rules.AUTHOR:
         return [proposal.author_id]
     return [h.person_id for h in people.holders(proposal.path, now, (question.to_role,))]

@@ -65,6 +65,7 @@ def of_proposal(proposal_id: int, viewer: int | None, limit: int = MOST) -> list
 
 @built_once
 def _of_proposal(proposal_id: int, limit: int) -> Executable:
+    """Build the query for a proposal's questions, unanswered ones first."""
     query = _asked().where(Question.proposal_id == proposal_id)
     return query.order_by(Answer.at.is_not(None), Question.id).limit(limit)
 
@@ -83,6 +84,7 @@ def of_cycle(cycle_id: int, after: int, limit: int, viewer: int | None, *, unans
 
 @cache
 def _asked() -> Select[*tuple[Any, ...]]:
+    """Build the base query for questions, with proposal, asker's name, answer and answerer's name."""
     asker, giver = aliased(Person), aliased(Person)
     return (
         select(Question, Proposal, asker.public_name, Answer, giver.public_name)
@@ -94,6 +96,7 @@ def _asked() -> Select[*tuple[Any, ...]]:
 
 
 def _standing(rows: Sequence[Asked], viewer: int | None) -> list[Asked]:
+    """Return the questions with their moderation status. A hidden question is readable only by its author."""
     standing = conduct.load_moderation_status({"question": [row.question.id for row in rows]})
     shown = []
     for row in rows:
@@ -116,6 +119,7 @@ def question(token: str) -> tuple[Question, Proposal]:
 
 @built_once
 def _select_question(token: str) -> Select[Question, Proposal]:
+    """Build the query for the question with this token and its proposal."""
     query = select(Question, Proposal).join(Proposal, Proposal.id == Question.proposal_id)
     return query.where(Question.token == token)
 
@@ -145,6 +149,7 @@ def owed_by(actor: Actor, most: int) -> list[tuple[Question, str]]:
 
 @built_once
 def _owed_by(actor: Actor, most: int) -> Executable:
+    """Build the query for visible, unanswered questions that the actor must answer, earliest deadline first."""
     owes: list[ColumnElement[bool]] = [
         (Question.to_role == h.role) & starts_with(SubjectRow.path, h.path)
         for h in actor.holdings
@@ -170,6 +175,7 @@ def waiting() -> list[tuple[int, datetime, datetime]]:
 
 @built_once
 def _waiting() -> Executable:
+    """Build the query for all visible, unanswered questions, earliest deadline first."""
     return (
         select(Question.id, Question.at, Question.answer_by)
         .outerjoin(Answer, Answer.question_id == Question.id)

@@ -58,6 +58,7 @@ def answer_post(token: str) -> Any:
 
 
 def _answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
+    """Render the form for answering a question; raises `Refused` if it is hidden or not addressed to the user."""
     question, proposal = queries.question(token)
     require(actions.may_answer(get_actor(), question.to_role, proposal), own_rules.NOT_ASKED)
     require(not queries.is_hidden(question.id), own_rules.QUESTION_HIDDEN)

@@ -138,6 +138,7 @@ def answer_merge(
 
 
 def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
+    """Merge the proposals into the surviving one, or close the offer as stale if they have changed since."""
     parts = queries.merge_parts(offer.id)
     if not _fresh(parts):
         _end(by, offer, "stale", now)
@@ -195,6 +196,7 @@ def end_merge(by: Actor, offer: Merge, now: datetime) -> None:
 
 
 def _end(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
+    """Close a merge offer without merging, and notify the proposals' authors."""
     offer.outcome, offer.closed_at = outcome, now
     db.session.flush()
     parts = queries.merge_parts(offer.id)

@@ -50,6 +50,7 @@ def amend_post(code: str) -> Any:
         return _amend_page(form, code), 422
 
     def do(at: datetime) -> None:
+        """Save the amendment, unless the proposal changed after the page was loaded."""
         require_unchanged(proposal.version)
         text_actions.amend(get_actor(), proposal, form.words(), at)
 
@@ -63,6 +64,7 @@ def amend_post(code: str) -> Any:
 
 
 def _amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
+    """Render the form for amending a proposal; raises `Refused` unless the user may act as its author."""
     sheet = proposal_pages.load_proposal_page(code)
     require_author(get_actor(), sheet.proposal)
     record_version(sheet.proposal.version)
@@ -108,10 +110,12 @@ def offer(code: str) -> Any:
 
 
 def _codes(typed: str) -> list[str]:
+    """Split typed text into proposal codes at whitespace, commas and semicolons."""
     return [one for one in re.split(r"[\s,、;]+", typed) if one]
 
 
 def _offer_page(form: MergeForm, sheet: proposal_pages.ProposalPage, extra: Any = ()) -> str:
+    """Render the form for offering a merge; raises `Refused` unless the user may act as the proposal's author."""
     require_author(get_actor(), sheet.proposal)
     return render_template(
         "deliberation/discussion/texts/offer_merge.html",
@@ -138,6 +142,7 @@ def merge_post(token: str) -> Any:
     proposal = proposals.by_code(form.proposal.data or "")
 
     def do(at: datetime) -> None:
+        """Record the author's acceptance or rejection of the merge offer."""
         reason, answer = form.reason.data or "", form.agreed.data
         require(answer in ("yes", "no"), rules.UNKNOWN_CHOICE)
         require(answer == "no" or adds_nothing(reason, *rules.ASSENT), rules.AGREED_WITH_REASON)
@@ -153,6 +158,7 @@ def merge_post(token: str) -> Any:
 
 
 def _merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
+    """Render a merge offer, comparing each proposal with the joint text."""
     actor, offer = get_actor_or_none(), queries.merge(token)
     parts = queries.merge_parts(offer.id)
     texts = queries.merged_texts(offer.id)

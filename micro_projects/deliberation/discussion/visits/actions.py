@@ -173,6 +173,7 @@ def _disclose(
     photos: Sequence[File],
     now: datetime,
 ) -> None:
+    """Publish a site visit's report, participants and photo hashes in the public log."""
     disclose_about(
         proposal,
         "visit.reported",
@@ -194,11 +195,13 @@ def _disclose(
 
 
 def _require_open(visit: SiteVisit) -> None:
+    """Raise `Refused` if the site visit has been cancelled or already reported."""
     reported, cancelled = queries.outcome(visit.id)
     require(not cancelled, own_rules.IS_CANCELLED)
     require(not reported, own_rules.IS_REPORTED)
 
 
 def _require_coming(visit: SiteVisit, now: datetime) -> None:
+    """Raise `Refused` if the site visit has been cancelled or reported, or has already started."""
     _require_open(visit)
     require(now < visit.starts_at, own_rules.STARTED)

@@ -74,6 +74,7 @@ def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
 def _select_of_proposal(
     proposal_id: int, after: int, *, newest: bool, limit: int
 ) -> Select[SiteVisit, str, VisitReport, VisitCancelled, str, str]:
+    """Build the query for one page of a proposal's site visits with reports and cancellations, newest first."""
     leader, seen = _told(SiteVisit.leader, "person-"), _told(VisitReport.found, "said-")
     query = select(SiteVisit, Person.public_name, VisitReport, VisitCancelled, leader, seen).join(
         Person, Person.id == SiteVisit.by_id
@@ -87,10 +88,12 @@ def _select_of_proposal(
 
 
 def _told(text: Any, part: str, *own: Any) -> ColumnElement[str]:
+    """Return a SQL expression for a site visit's text that respects redactions of its published report."""
     return telling.redact_column(text, Proposal.KIND, SiteVisit.proposal_id, "visit.reported", part, *own)
 
 
 def _fill(shown: dict[int, Visit]) -> None:
+    """Add sign-ups, attendees and photos to the visits in place, using three queries."""
     ids = list(shown)
     if not ids:
         return
@@ -114,6 +117,7 @@ def _fill(shown: dict[int, Visit]) -> None:
 
 
 def _joined(ids: Sequence[int]) -> Any:
+    """Build the query for the people currently signed up for the given site visits."""
     query = select(VisitJoin.visit_id, VisitJoin.person_id, Person.public_name)
     query = query.join(Person, Person.id == VisitJoin.person_id)
     return query.where(VisitJoin.visit_id.in_(ids), VisitJoin.left_at.is_(None)).order_by(VisitJoin.id)
@@ -154,6 +158,7 @@ def joined(visit_id: int, person_id: int) -> VisitJoin | None:
 
 
 def _open() -> ColumnElement[bool]:
+    """Return the SQL condition for site visits that are neither reported nor cancelled."""
     reported = exists().where(VisitReport.visit_id == SiteVisit.id).correlate(SiteVisit)
     cancelled = exists().where(VisitCancelled.visit_id == SiteVisit.id).correlate(SiteVisit)
     return ~reported & ~cancelled
@@ -173,6 +178,7 @@ def owed_by(actor: Actor, now: datetime, most: int) -> list[tuple[SiteVisit, str
 
 @built_once
 def _owed_by(actor: Actor, now: datetime, most: int) -> Executable:
+    """Build the query for started site visits whose report the actor owes, earliest deadline first."""
     in_office = in_or_below(SubjectRow.path, actor.paths(*sorted(visit_rules.PLANNERS)))
     planned = (SiteVisit.by_id == actor.person_id) & ((Proposal.author_id == actor.person_id) | in_office)
     owes = planned | in_or_below(SubjectRow.path, actor.paths("worker"))

@@ -31,6 +31,7 @@ from micro_projects.web.transactions import begin_create, begin_write
 
 
 def _address(code: str) -> str:
+    """Return the URL of a proposal's site visits page."""
     return url_for("deliberation.visits", code=code)
 
 
@@ -72,6 +73,7 @@ def plan_visit(code: str) -> Any:
     form, proposal = PlanForm(), proposals.by_code(code)
 
     def do(at: datetime) -> None:
+        """Plan the site visit described in the form."""
         what = actions.Plan(form.when(), form.meeting.data, form.leader.data, form.look_at.data or "")
         actions.plan(get_actor(), proposal, what, at)
 
@@ -85,6 +87,7 @@ def plan_visit(code: str) -> Any:
 
 
 def _plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
+    """Render the form for planning a site visit; raises `Refused` unless the user may plan one."""
     sheet = proposal_pages.load_proposal_page(code)
     require(queries.may_plan(get_actor(), sheet.proposal), own_rules.NOT_PLANNER)
     return render_template(
@@ -126,6 +129,7 @@ def join_visit(token: str) -> Any:
 
 
 def _join_page(token: str, form: JoinForm, extra: Any = ()) -> str:
+    """Render the form with which a community worker signs a resident up for a site visit."""
     visit, proposal = queries.visit(token)
     require(is_worker(get_actor(), proposal.path), NOT_ALLOWED)
     return _shown("deliberation/discussion/visits/visit_join.html", visit, proposal, form, extra)
@@ -182,6 +186,7 @@ def report_visit(token: str) -> Any:
     form = _report_form(visit)
 
     def do(at: datetime) -> None:
+        """Submit the site visit's report."""
         what = actions.Found(form.found.data, form.who_came(), form.names(), form.photos())
         actions.report(get_actor(), visit, proposal, what, at)
 
@@ -197,16 +202,19 @@ def report_visit(token: str) -> Any:
 
 
 def _report_form(visit: SiteVisit) -> ReportForm:
+    """Build the site visit report form, offering those who signed up as attendees."""
     return ReportForm(coming=queries.coming(visit.id))
 
 
 def _own_page(template: str, token: str, form: Any, extra: Any = ()) -> str:
+    """Render a form page for a site visit; raises `Refused` unless the user may plan the proposal's visits."""
     visit, proposal = queries.visit(token)
     require(queries.may_plan(get_actor(), proposal), own_rules.NOT_PLANNER)
     return _shown(template, visit, proposal, form, extra)
 
 
 def _shown(template: str, visit: SiteVisit, proposal: Proposal, form: Any, extra: Any) -> str:
+    """Render `template` with a site visit, its state, its proposal and the form."""
     reported, cancelled = queries.outcome(visit.id)
     at = now()
     return render_template(

@@ -68,6 +68,9 @@ def _add(
     comment: Comment | None,
     now: datetime,
 ) -> Argument:
+    """Validate, store, rank and return an argument for or against a proposal, newly written or taken from
+    `comment`.
+    """
     require(side in rules.SIDES, rules.UNKNOWN_SIDE)
     require(words, rules.EMPTY)
     require(len(words) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
@@ -147,6 +150,10 @@ def _rank(proposal: Proposal, changed: Argument) -> None:
 
 
 def _speaker(by: Actor, proposal: Proposal, entry: RollEntry | None) -> int:
+    """Return the id of the resident contributing: `by`, or the roll entry a community worker acts for.
+
+    Raises `Refused` if that resident is not on the community's roll.
+    """
     if entry is None:
         require(by.roll_entry(proposal.place_id) is not None, rules.NOT_LISTED)
         return by.id

@@ -108,6 +108,7 @@ def on_page(proposal_id: int) -> OnPage:
 
 @built_once
 def _on_page(proposal_id: int) -> Executable:
+    """Build the query for a proposal's visible arguments in ranked order, with its latest conversation."""
     newest = (
         select(Conversation.id)
         .where(Conversation.proposal_id == proposal_id)
@@ -196,6 +197,7 @@ def marks(proposal_id: int, grouped: Grouped) -> dict[int, list[Marks]]:
     group_of = {str(entry): group for entry, group in grouped.of.items()}.get
 
     def by_group(entries: str | None) -> Counter[object]:
+        """Count space-separated roll entry ids by opinion group."""
         return Counter(map(group_of, (entries or "").split(), repeat(other)))
 
     who = func.aggregate_strings(cast(ArgumentMark.entry_id, Text), " ")  # avoids fetching thousands of rows

@@ -50,6 +50,7 @@ def write(code: str) -> Any:
     form = ArgumentForm()
 
     def do(at: datetime) -> None:
+        """Add the submitted argument for or against the proposal."""
         proposal = proposals.by_code(code)
         entry = resident(form.resident.data, proposal.place_id)
         argument_actions.write(get_actor(), proposal, form.side.data, form.text.data, at, entry=entry)
@@ -64,6 +65,7 @@ def write(code: str) -> Any:
 
 
 def _arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
+    """Render a proposal's ranked arguments, the form for adding one and the comments the viewer may turn into one."""
     actor, sheet = get_actor_or_none(), proposal_pages.load_proposal_page(code)
     p = sheet.proposal
     require(p.number is not None, proposal_rules.NO_PROPOSAL)
@@ -122,6 +124,7 @@ def pick(code: str, token: str) -> Any:
     form = PickForm()
 
     def do(at: datetime) -> None:
+        """Create an argument from the comment."""
         proposal = proposals.by_code(code)
         comment = comment_queries.by_token(token, proposal.id)
         argument_actions.pick(get_actor(), proposal, comment, form.side.data, form.text.data, at)
@@ -136,6 +139,7 @@ def pick(code: str, token: str) -> Any:
 
 
 def _picking_page(code: str, token: str, form: PickForm | None, extra: Any = ()) -> str:
+    """Render the form for turning a comment into an argument; only its author or a moderator may use it."""
     sheet, actor = proposal_pages.load_proposal_page(code), get_actor()
     p = sheet.proposal
     comment = comment_queries.by_token(token, p.id)

@@ -118,6 +118,7 @@ def _starts(points: Points, k: int) -> Iterator[Points]:
 
 
 def _spread(points: Points, k: int, first: int, generator: np.random.Generator | None) -> Points:
+    """Choose `k` initial k-means centres from `first`: farthest-first, or k-means++ if a generator is given."""
     chosen = [first]
     near = _squares(points, points[[first]])[:, 0]
     while len(chosen) < k:
@@ -130,6 +131,7 @@ def _spread(points: Points, k: int, first: int, generator: np.random.Generator |
 
 
 def _settle(points: Points, centres: Points) -> tuple[Labels, float]:
+    """Run k-means from `centres`; return the labels and the sum of squared distances."""
     k = len(centres)
     labels = np.full(len(points), -1, dtype=np.intp)
     for _ in range(MOST_ROUNDS):
@@ -148,6 +150,7 @@ def _settle(points: Points, centres: Points) -> tuple[Labels, float]:
 
 
 def _squares(points: Points, centres: Points) -> Points:
+    """Return the squared distance from each point (row) to each centre (column)."""
     return np.stack([((points - centre) ** 2).sum(axis=1) for centre in centres], axis=1)
 
 
@@ -164,6 +167,7 @@ def silhouettes(points: Points, labellings: list[Labels]) -> list[float]:
 
 
 def _silhouette(sums: Points, labels: Labels) -> float:
+    """Return the mean silhouette score, given each point's summed distances to each cluster."""
     sizes, rows = np.bincount(labels, minlength=sums.shape[1]), np.arange(len(labels))
     alone = sizes[labels] == 1
     within = sums[rows, labels] / np.maximum(sizes[labels] - 1, 1)

@@ -90,6 +90,7 @@ def _put_together(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answer
 
 
 def _shown(conversation_id: int) -> Sequence[Row[int, int]]:
+    """Return (id, number) for each of a conversation's statements that is not hidden, in order."""
     query = select(Statement.id, Statement.number).where(
         Statement.conversation_id == conversation_id, Statement.id.not_in(conduct.hidden_ids("statement"))
     )

@@ -101,6 +101,10 @@ def typical(table: Counts) -> list[list[Typical]]:
 
 
 def _typical(table: Counts, group: int) -> list[Typical]:
+    """Return the statements that best distinguish a group from the others, agreements first.
+
+    If none is statistically significant, return the best candidate, if any.
+    """
     others = table.sum(axis=0) - table[group]
     sure, best = [], None
     for statement in range(table.shape[1]):

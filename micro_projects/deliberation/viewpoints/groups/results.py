@@ -106,6 +106,7 @@ def shown(result: Result) -> Shown:
     everybody = table.sum(axis=0)
 
     def line(statement: int, side: int, counts: Counts, others: Counts | None = None) -> Line:
+        """Build a display line with the share, in tenths, taking `side` on a statement in the group and outside it."""
         tenths = rules.tenths(int(counts[statement, side]), int(counts[statement].sum()))
         away = (
             rules.tenths(int(others[statement, side]), int(others[statement].sum()))
@@ -115,6 +116,7 @@ def shown(result: Result) -> Shown:
         return Line(result.numbers[statement], SIDE_CODES[side], tenths, away)
 
     def heard(statement: int, *among: Counts) -> bool:
+        """Return whether the statement has enough answers in every one of the given tallies."""
         return all(counts[statement].sum() >= representing.FEWEST for counts in among)
 
     apart = representing.spread(table)
@@ -140,6 +142,7 @@ def shown(result: Result) -> Shown:
 
 
 def _row(result: Result, statement: int) -> Row:
+    """Build a statement's results row: counts of each answer per opinion group and in total."""
     by_answer = {
         answer: [int(n) for n in result.table[:, statement, at]] for at, answer in enumerate(ANSWER_CODES)
     }

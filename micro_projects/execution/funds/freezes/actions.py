@@ -123,6 +123,7 @@ def keep(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
 
 
 def _disclose(cycle: Cycle, row: MoneyFreeze, second: str, now: datetime) -> None:
+    """Publish that funds were frozen or unfrozen; `second` is the role that confirmed it."""
     owner, thawed = db.session.get_one(SubjectRow, row.owner_id), row.state == "thawed"
     document = row.thaw_document if thawed else row.document
     facts = {"cycle": cycle.code, "offices": ["district", second], "reference": document}

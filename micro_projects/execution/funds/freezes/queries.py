@@ -32,6 +32,7 @@ def of_cycle(cycle_id: int) -> Sequence[Frozen]:
 
 @built_once
 def _of_cycle(cycle_id: int) -> Select[MoneyFreeze, str, str]:
+    """Build the query for a cycle's freezes that were not declined, with what each covers, newest first."""
     return (
         select(MoneyFreeze, SubjectRow.kind, SubjectRow.code)
         .join(SubjectRow, SubjectRow.id == MoneyFreeze.owner_id)
@@ -70,6 +71,7 @@ def over(*owner_ids: int) -> Sequence[MoneyFreeze]:
 
 @built_once
 def _over(owner_ids: Sequence[int]) -> Select[MoneyFreeze]:
+    """Build the query for the freezes in force on the given cycles or projects."""
     query = select(MoneyFreeze).where(MoneyFreeze.owner_id.in_(owner_ids), MoneyFreeze.state.in_(IN_FORCE))
     return query.order_by(MoneyFreeze.id)
 
@@ -104,6 +106,7 @@ def waiting() -> Sequence[Waiting]:
 
 @built_once
 def _waiting() -> Executable:
+    """Build the query for freezes awaiting confirmation, with their cycle's code, path and year."""
     query = (
         select(MoneyFreeze, SubjectRow.code, SubjectRow.path, Cycle.year)
         .join(SubjectRow, SubjectRow.id == MoneyFreeze.cycle_id)

@@ -39,6 +39,7 @@ def new_freeze(place: str, year: int) -> Any:
     form.of.choices = [SelectChoice(code, label) for code, label in offered.items()]
 
     def do(now: datetime) -> int:
+        """Request a freeze on the selected cycle or project and return its number."""
         owner = cycle.subject if form.of.data == cycle.code else project(form.of.data)
         return actions.ask(get_actor(), cycle, owner, form.ground.data, form.document.data or "", now).number
 
@@ -79,6 +80,7 @@ def freeze(place: str, year: int, number: int) -> Any:
 
 
 def _confirms(who: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
+    """Return whether `who` may confirm this pending request to freeze or unfreeze funds."""
     asked_by = row.thaw_asked_by if row.state == "thaw_asked" else row.asked_by
     waits = row.state in rules.WAITING
     return waits and offices.may_confirm(who, cycle.path, "district", asked_by or 0)

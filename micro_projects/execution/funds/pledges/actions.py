@@ -84,6 +84,7 @@ def _whose(row: Pledge) -> dict[str, Any]:
 
 
 def _disclose(project: SubjectRow, kind: str, words: Sentence, facts: dict[str, Any], now: datetime) -> None:
+    """Append an entry about a project's pledges to the public log."""
     disclose(
         kind,
         words,
@@ -97,6 +98,7 @@ def _disclose(project: SubjectRow, kind: str, words: Sentence, facts: dict[str, 
 
 
 def _ref(project: SubjectRow) -> Subject:
+    """Return the reference that identifies the project in the audit trail and public log."""
     return Subject(project.kind, project.id)
 
 
@@ -136,6 +138,7 @@ def contribute(
 
 
 def _moved(pledge_id: int, act: str, amount: Money, reference: str, now: datetime) -> PledgeMove:
+    """Store and return a receipt or refund of money under a pledge."""
     move = PledgeMove(pledge_id=pledge_id, act=act, amount=amount, reference=reference, at=now)
     db.session.add(move)
     db.session.flush()

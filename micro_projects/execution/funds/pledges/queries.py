@@ -50,6 +50,7 @@ def of_project(project_id: int) -> Sequence[Pledged]:
 
 @built_once
 def _select_of_project(project_id: int) -> Select[Pledge, Money, Money]:
+    """Build the query for a project's pledges, each with the sum received and the sum of all its movements."""
     arrived = func.sum(PledgeMove.amount).filter(PledgeMove.act == "contribute")
     return (
         select(Pledge, arrived, func.sum(PledgeMove.amount))
@@ -61,6 +62,7 @@ def _select_of_project(project_id: int) -> Select[Pledge, Money, Money]:
 
 
 def _money(value: object) -> Money:
+    """Convert a SQL sum in fen to `Money`, treating NULL as zero."""
     if isinstance(value, Money):
         return value
     return Money(int(value or 0))  # type: ignore[call-overload]

@@ -49,10 +49,12 @@ def sources(code: str) -> Any:
 
 
 def _title(project: SubjectRow) -> str:
+    """Return the project's title."""
     return str(letter_hooks.describe_subjects("project", [project.id])[project.id].title)
 
 
 def _answer(code: str, act: str, form: Form, do: Callable[[SubjectRow, datetime], Any], **words: Any) -> Any:
+    """Check the permission `act`, then show or process a pledge form and redirect to the funding sources page."""
     project = queries.project(code)
     require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
     return answer(
@@ -74,6 +76,7 @@ def new_pledge(code: str) -> Any:
     form = AgreePledge()
 
     def do(project: SubjectRow, now: datetime) -> None:
+        """Record the pledge described in the form."""
         typed = form.party.data, form.name.data, form.amount.data, form.condition.data, form.document.data
         party, name, amount, condition, document = typed
         terms = actions.Terms(party, name or "", amount or ZERO, condition or "", document or "")
@@ -97,6 +100,7 @@ def contribute(code: str, number: int) -> Any:
     form = RecordContribution()
 
     def do(project: SubjectRow, now: datetime) -> None:
+        """Record the money received under the pledge."""
         amount, reference = form.amount.data or ZERO, form.reference.data or ""
         actions.contribute(get_actor(), project, number, amount, reference, now)
 
@@ -118,6 +122,7 @@ def end_pledge(code: str, number: int) -> Any:
     form = Because()
 
     def do(project: SubjectRow, now: datetime) -> None:
+        """End the pledge with the submitted reason."""
         actions.end(get_actor(), project, number, form.reason.data or "", now)
 
     return _answer(

@@ -119,6 +119,7 @@ def add_up(moved: Iterable[Moved]) -> Statement:
 
 
 def _add(sums: Counter[str], one: Moved) -> None:
+    """Add a movement of money to a project's public, other, returned, paid and retention totals."""
     inside, outside = one.receives in OF_PROJECT - SOURCES, one.gives in OF_PROJECT - SOURCES
     if inside and not outside:
         sums["others" if one.gives in SOURCES else "public"] += one.fen

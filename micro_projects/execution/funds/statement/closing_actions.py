@@ -101,6 +101,7 @@ def close_past_years(by: Actor, now: datetime) -> None:
 
 
 def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
+    """Publish a cycle's annual financial statement and record the closing; do nothing if it has no postings."""
     since = closing_queries.first_posting(cycle.id)
     if since is None:
         return  # The cycle has no postings.
@@ -121,6 +122,7 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 
 def _close(cycle: Cycle, kind: str, since: datetime, until: datetime, entry: LogEntry) -> None:
+    """Record that an accounting period is closed, linked to the log entry that published its statement."""
     row = Closing(
         cycle_id=cycle.id,
         kind=kind,

@@ -34,6 +34,7 @@ def closings(cycle_id: int) -> Sequence[Closed]:
 
 @built_once
 def _closings(cycle_id: int) -> Select[Closing, str]:
+    """Build the query for a cycle's closed periods with their log codes, latest first."""
     query = select(Closing, Log.code).join(Log, Log.id == Closing.log_id).where(Closing.cycle_id == cycle_id)
     return query.order_by(Closing.ends_at.desc(), Closing.kind.desc())
 
@@ -56,6 +57,10 @@ def moved_until(cycle_id: int, until: datetime | None) -> tuple[list[Moved], lis
 
 @built_once
 def _moved(cycle_id: int, until: datetime | None, *, whole: bool) -> Select[*tuple[Any, ...]]:
+    """Build the query summing a cycle's postings by subject, type and accounts.
+
+    The first column marks postings after `until`; it is always false if `whole` is true.
+    """
     debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
     later = literal(False) if whole else Posting.at > until
     return (
@@ -77,6 +82,7 @@ def _moved(cycle_id: int, until: datetime | None, *, whole: bool) -> Select[*tup
 
 
 def _fen(value: object) -> int:
+    """Return a `Money` or numeric amount as integer fen."""
     return value.fen if isinstance(value, Money) else int(value)  # type: ignore[call-overload]
 
 
@@ -92,6 +98,7 @@ def project_ids(cycle_id: int) -> dict[str, int]:
 
 @built_once
 def _project_ids(cycle_id: int) -> Select[str, int]:
+    """Build the query for the code and id of each of a cycle's projects."""
     query = select(SubjectRow.code, SubjectRow.id).where(
         SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "project"
     )

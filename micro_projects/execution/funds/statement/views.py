@@ -79,6 +79,7 @@ def statement_pdf(place: str, year: int) -> Any:
 
 
 def _document(read: dict[str, Any], year: int) -> Document:
+    """Build the printable financial statement of a cycle, final or to date."""
     made: Statement = read["made"]
     sums, total = [(_("变动"), "text"), (_("金额"), "money")], (_("合计"), received(made))
     columns = [

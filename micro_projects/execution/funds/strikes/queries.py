@@ -103,6 +103,7 @@ def _follows(part: Part, typed: Typed) -> bool:
 
 
 def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for a cycle's manually recorded income and return postings, with their supporting documents."""
     debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
     paper = func.coalesce(TopUp.document, PledgeMove.reference)
     acts = [*(act for act, _ in rules.TYPED), "return"]
@@ -146,6 +147,9 @@ def stands_aside(person_id: int, typed: Typed, now: datetime) -> bool:
 
 
 def _stands_aside(person_id: int, made: Strike, project: SubjectRow, now: datetime) -> bool:
+    """Return whether a person is recused from the project or has a conflict of interest with the reversal's
+    contractor.
+    """
     if person_id in asked_queries.list_recused_people(project.id):
         return True
     owing = db.session.get(Contract, made.contract_id) if made.contract_id else None
@@ -162,6 +166,9 @@ def to_ask(made: Strike, about: SubjectRow, now: datetime) -> set[int]:
 
 
 def _free(made: Strike, about: SubjectRow, roles: Sequence[str], now: datetime) -> Iterator[int]:
+    """Yield the role holders eligible to confirm a reversal: not its proposer, a recused person or an
+    administrator.
+    """
     for one in {held.person_id for held in people.holders(about.path, now, roles)} - {made.proposed_by}:
         aside = about.kind == "project" and _stands_aside(one, made, about, now)
         if not aside and not administers(one, now):
@@ -247,6 +254,7 @@ def obstacle(cycle: Cycle, typed: Typed) -> Refused | None:
 
 
 def _is_shared(posting: Posting) -> bool:
+    """Return whether a later, unreversed posting of a `SHARING` type exists for the same subject."""
     later = select(Posting.id).where(Posting.subject_id == posting.subject_id, Posting.id > posting.id)
     return (
         db.session.scalar(later.where(Posting.act.in_(rules.SHARING), is_not_reversed()).limit(1)) is not None
@@ -254,6 +262,7 @@ def _is_shared(posting: Posting) -> bool:
 
 
 def _is_ordered(refund_ids: Sequence[int | None]) -> bool:
+    """Return whether any of the refunds is in a bank payment order and has not been dropped from it."""
     query = select(OrderedPayment.id).where(
         OrderedPayment.refund_id.in_(refund_ids), OrderedPayment.dropped_at.is_(None)
     )

@@ -67,6 +67,7 @@ def strike(place: str, year: int, number: int) -> Any:
 
 
 def _trail(place: str, year: int) -> list[tuple[str, str]]:
+    """Return the breadcrumbs for the income reversal pages."""
     here = (_("记错了怎么办"), url_for("funds.strikes", place=place, year=year))
     return [*build_breadcrumbs(places.place(place), year), here]
 
@@ -88,6 +89,7 @@ def _answer(
     record_version(len(typed.strikes))
 
     def as_shown(now: datetime) -> None:
+        """Run the command, unless a reversal was proposed after the page was loaded."""
         require_unchanged(len(queries.one(cycle.id, number).strikes))
         do(cycle, now)
 

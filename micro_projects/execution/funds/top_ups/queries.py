@@ -36,6 +36,7 @@ def posted(cycle_id: int) -> Sequence[TopUp]:
 
 @built_once
 def _posted(cycle_id: int) -> Select[TopUp]:
+    """Build the query for a cycle's posted, unreversed top-ups, oldest first."""
     return select(TopUp).where(TopUp.cycle_id == cycle_id, STANDS).order_by(TopUp.state_since)
 
 
@@ -68,6 +69,7 @@ def to_confirm() -> Sequence[tuple[Waiting, Strike | None]]:
 
 @built_once
 def _to_confirm() -> Executable:
+    """Build the query for top-ups that await confirmation, or whose proposed reversal does."""
     doubted = (
         select(Posting.voucher_id.label("top_up_id"), Strike.id.label("strike_id"))
         .select_from(Strike)

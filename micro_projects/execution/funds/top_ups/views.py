@@ -31,6 +31,7 @@ def new_top_up(place: str, year: int) -> Any:
     require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
 
     def do(now: Any) -> int:
+        """Record the submitted top-up and return its number."""
         amount, document = form.amount.data or ZERO, form.document.data or ""
         return top_up_actions.record(get_actor(), cycle, amount, document, form.reason.data or "", now).number
 
@@ -69,6 +70,7 @@ def top_up(place: str, year: int, number: int) -> Any:
 
 
 def _works(cycle: Cycle) -> bool:
+    """Return whether the current user has permission to confirm the cycle's top-ups."""
     return may(get_actor_or_none(), "funds.confirm_top_up", cycle.place_id, cycle.path)
 
 
