@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of entry that voting writes to the public log."""
 
 from __future__ import annotations
 
@@ -190,4 +190,4 @@ CODES = {
     "rule_by": {"points": N_("得分，不是选它的选票有几张")},
     "ties": TIE_RULE,
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Display names for the codes in those entries' facts, by fact key (`kernel.disclosure.Codes`)."""

@@ -1,4 +1,4 @@
-"""What voting answers and hears: motions on results, lots between equals, upheld objections, desks."""
+"""Voting's implementations of other packages' hooks: council motions, tie draws, upheld objections and task lists."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ VOID_COUNCIL = N_("%(round)s因程序问题作废：%(ground)s；30天内重新�
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
-    """A round as others speak of it."""
+    """Return the title and URL of each round, by id."""
     rows = db.session.scalars(*_select_describe(ids))
     return {r.id: Described(pages.title_of(r), url_for("voting.round", code=r.code)) for r in rows}
 
@@ -71,12 +71,14 @@ def _select_describe(ids: Sequence[int]) -> Select[Round]:
 
 
 def interested(subject_id: int) -> set[int]:
-    """Nobody is recused from adopting a whole result (P12)."""
+    """Return an empty set: no one has a conflict of interest in adopting a complete result (P12)."""
     return set()
 
 
 def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Counted rounds wait for the council to adopt the result; not one whose difference could change a winner."""
+    """Return motions to adopt the community's counted results, except where a ballot difference could change a
+    winner.
+    """
     found = []
     for round_ in queries.of_place(place_id, "counted"):
         known = reconcile_queries.proof(round_.id)
@@ -98,13 +100,16 @@ def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def result_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Carried: adopted. Lost: it stays counted and may be moved again; the council never swaps projects."""
+    """Adopt the round's result if the motion carried. Otherwise it stays counted and may be moved again.
+
+    The council never substitutes projects.
+    """
     if choice == "carry":
         result_actions.adopt(by, queries.by_id(subject_id), now)
 
 
 def voids_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Motions to void, with their ground; a second void only once the district agreed."""
+    """Return the community's pending motions to void a round. A second void needs the district's consent first."""
     found = []
     for request, round_ in void_queries.void_requests(place_id):
         if void_queries.needs_consent(round_, request):
@@ -124,12 +129,12 @@ def voids_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def void_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """The council voted on voiding."""
+    """Apply the council's decision on a motion to void a round."""
     result_actions.void_decided(by, queries.by_id(subject_id), choice == "carry", now)
 
 
 def proposals_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Proposals that the council resolves one by one (resolve_by council, or too few voted)."""
+    """Return a motion for each proposal that the council decides itself (by the cycle rules, or after low turnout)."""
     found = []
     for round_ in queries.of_place(place_id, "frozen", "reconciled"):
         if round_.resolve_by != "council":
@@ -152,12 +157,15 @@ def proposals_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def proposal_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """One recorded vote on one proposal."""
+    """Apply the council's recorded vote on funding one proposal."""
     result_actions.resolve_one(by, subject_id, choice == "carry", now)
 
 
 def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    """Against D3: a fault of procedure voids the round, one of substance defers its winners; a fact is corrected."""
+    """Apply an upheld objection to an adopted round's result notice (D3).
+
+    A procedural fault voids the round, a substantive one defers its winners, and a factual one reposts the notice.
+    """
     round_ = queries.by_id(subject_id)
     if round_.state != "adopted":
         return
@@ -176,32 +184,34 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
 
 
 def round_void(proposal_id: int, notice: Notice, by: Actor, now: datetime) -> None:
-    """A fault of procedure against D3, heard through one of its proposals: that notice's round is void."""
+    """Void the round whose D3 notice had a procedural objection upheld against one of its proposals."""
     round_id = queries.noticed_by(proposal_id, notice.id)
     if round_id is not None:
         objection_upheld(round_id, notice, "procedure", by, now)
 
 
 def lot_drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
-    """The order between equals is known."""
+    """Continue a round's count after its tie-breaking draw."""
     if lot.subject_kind == "round":
         count_actions.lot_drawn(queries.by_id(lot.subject_id), by, now)
 
 
 def resolved_hash(proposal_id: int) -> bytes | None:
-    """The hash of the text that was voted on (invariant 3)."""
+    """Return the hash of the proposal text that was voted on (invariant 3), or None if there is no result."""
     row = queries.resolved(proposal_id)
     return row[0].text_hash if row else None
 
 
 def resolved_cost(proposal_id: int) -> Money | None:
-    """What was resolved for a selected proposal; None when it is not funded."""
+    """Return the cost at which a proposal was funded, or None if it was not."""
     row = queries.resolved(proposal_id)
     return row[0].cost if row and row[1].funded else None
 
 
 def proposal_life(proposal_id: int) -> dict[str, str] | None:
-    """Where a proposal stands in its round, for the proposal's page: place and reason once counted."""
+    """Return the voting entry for a proposal's history, with rank and reason once counted; None if never on a
+    ballot.
+    """
     row = queries.on_ballot_of(proposal_id)
     if row is None:
         return None
@@ -229,7 +239,9 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
 
 
 def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
-    """As `now`, why it is not voted on again, or not yet."""
+    """Return ``{"now": reason}`` if a proposal from a void round is not voted on again, or not yet; else an empty
+    dict.
+    """
     if proposal.state == "on_ballot" and (until := roll_until(round_)) and context.now() < until:
         return {
             "now": _(
@@ -249,7 +261,7 @@ def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
 
 
 def _to_vote(round_: Round) -> dict[str, str]:
-    """As `now`, from when or until when residents vote on it; empty when they do not."""
+    """Return ``{"now": sentence}`` saying when residents' voting opens or closes; an empty dict if none is pending."""
     if round_.resolve_by == "residents" and round_.state == "frozen":
         if round_.keepers and context.now() >= round_.opens_at:
             return {"now": _("开票钥匙还没有分给三个保管人，投票推迟；晚几天开始，就晚几天截止。")}
@@ -261,12 +273,14 @@ def _to_vote(round_: Round) -> dict[str, str]:
 
 
 def unfinished(cycle_id: int) -> bool:
-    """A round that still waits keeps its cycle open."""
+    """Return whether the cycle has an unfinished round, which prevents it from closing."""
     return queries.unfinished(cycle_id)
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Ballots not cast yet, a share kept beyond one's term; paper; what waits for the council and the district."""
+    """Return the user's voting tasks: ballots to cast, key shares to return, paper work, council and district
+    decisions.
+    """
     items = paper_desk.items(actor, now)
     for own in to_vote_or_kept(actor, now) if actor.rolls or not actor.roles else ():
         items += [_to_cast(own)] if own.state == "open" else keeper_pages.of_former(actor, own)
@@ -287,7 +301,7 @@ def _to_cast(round_: Round) -> DeskItem:
 
 
 def _of_moderator(round_: Round, request: VoidRequest | None) -> list[DeskItem]:
-    """What the council is to be convened for."""
+    """Return the moderator's tasks for a round: the decisions to put to the council."""
     held, items = request is not None and request.by_id is None, []
     if request and void_queries.needs_consent(round_, request):
         items.append(_item(N_("%(round)s的作废动议等区里同意"), "voting.round", round_, waits=True))
@@ -320,7 +334,7 @@ def _item(
 
 
 def lot_wanted() -> ColumnElement[bool]:
-    """A void round has no equals to put in order."""
+    """Return a SQL condition on `Lot`: its tie-breaking draw is still needed, because its round is not void."""
     return ~exists().where(Round.id == Lot.subject_id, Round.state == "void")
 
 

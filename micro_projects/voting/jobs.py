@@ -1,4 +1,7 @@
-"""What the clock does for voting: freezes, opens, closes, counts by the frozen rule, posts D3. It decides nothing."""
+"""Scheduled jobs that move a round along: freeze, open, close, count and post D3.
+
+They make no discretionary decisions.
+"""
 
 from __future__ import annotations
 
@@ -27,12 +30,12 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
 
 Step = Callable[..., object]
-"""Of actor, round, now and what was found ahead, where the job looks ahead."""
+"""A job step, called with (actor, round, now) and the precomputed value if the job has `ahead`."""
 UNFUNDED, EXCLUDED, UNREADY = "unfunded", "excluded", "unready"
 
 
 def to_freeze(now: datetime) -> Iterator[Due]:
-    """Open cycles without a round, whose proposals are all ready or no longer waited for (P10)."""
+    """Yield the cycles that are due to freeze a round (P10) or to end proposals that will get none."""
     waiting = freezing_queries.without_round(now + ANNOUNCED)
     if not waiting:
         return
@@ -52,7 +55,7 @@ def to_freeze(now: datetime) -> Iterator[Due]:
             continue
         if void is None or not freezing_queries.lacks_money(void):
             yield Due(f"{cycle.id}:{due.number}", now)
-        else:  # the number stays free: money and proposals may still come
+        else:  # The round number stays free: money and proposals may still come.
             since = max(one.proposal.state_since for one in candidates)
             yield Due(f"{cycle.id}:{UNFUNDED}:{since.isoformat()}", now)
 
@@ -63,7 +66,7 @@ def _roll(due: Due) -> enrolment.Listed:
 
 
 def freeze(due: Due, now: datetime, roll: enrolment.Listed | None = None) -> None:
-    """Freeze one, or say that there is no money for one, or end what can go on none."""
+    """Run a job from `to_freeze`: freeze the round, or end the unfunded, excluded or unready proposals."""
     cycle_id, what, *_ = due.key.split(":")
     cycle = cycles.by_id(int(cycle_id))
     if what == UNFUNDED:
@@ -86,16 +89,17 @@ def _job(
     only: Sequence[ColumnElement[bool]] = (),
     piece: Callable[[Round], bool] | None = None,
 ) -> Job:
-    """A job that takes `step` on every round that `read` finds in `states` once its `due_at` has come.
+    """Build a job that runs `step` on each round that `read` finds in `states`, once `due_at` has passed.
 
-    `ahead`: what may be found out before the lock is held, for `step`. `only`: what holds of each that is due.
+    `ahead` precomputes a value for `step` before the write lock is taken. `only` holds SQL conditions that every
+    due round meets. `piece` does one batch of the work in its own transaction.
     """
 
     def waiting(now: datetime) -> Iterator[Due]:
         for round_ in read(*states):
             at = due_at(round_)
             if at is not None and at <= now:
-                # an extended round closes twice, each time at its own minute
+                # The key includes the time, because an extended round closes twice.
                 yield Due(f"{round_.id}:{at.isoformat()}", at)
 
     def of(due: Due) -> Round:
@@ -114,13 +118,13 @@ def _job(
 
 def _to_open(round_: Round) -> datetime | None:
     if round_.keepers and round_keys.has_private_key(round_.code):
-        return None  # its keepers first take the key away (keepers.jobs)
+        return None  # The key trustees must first take the key off the server (keepers.jobs).
     return round_.opens_at if round_.resolve_by == "residents" else None
 
 
 def _to_unseal(round_: Round) -> datetime | None:
     if not round_keys.has_private_key(round_.code) or round_keys.is_lost(round_):
-        return None  # until two keepers gave theirs back, or it is voided
+        return None  # Wait until two trustees return their shares, or the round is voided.
     by_residents = round_.resolve_by == "residents" and round_.ballots is None
     return round_.state_since if by_residents else None
 
@@ -134,7 +138,7 @@ def _to_count(round_: Round) -> datetime | None:
 
 
 def _uncounted(now: datetime) -> Iterator[Due]:
-    """Once when a round is opened; where that found a tie, once more when the lot is drawn."""
+    """Yield rounds due for counting: once after decryption, and again after a tie-breaking draw."""
     for round_id, at in count_queries.uncounted():
         if at <= now:
             yield Due(f"{round_id}:{at.isoformat()}", at)

@@ -1,4 +1,6 @@
-"""A vote that a restored back-up brings back: the receipts, letters and sheets out there know more than it does."""
+"""Handle votes in progress after a backup is restored: later receipts, letters and sheets are unknown to the
+database.
+"""
 
 from __future__ import annotations
 
@@ -27,18 +29,24 @@ FORGOTTEN = N_(
 
 
 def restored(since: datetime, now: datetime) -> None:
-    """The database is as it was at `since`: workers hear of it, and voters; without its key a round is held."""
+    """Notify staff and voters of running rounds that the database was restored to `since`.
+
+    If a round's key is lost, a motion to void it is filed instead.
+    """
     moment = {"moment": since.isoformat()}
     for round_ in queries.in_states("frozen", "open"):
         if keys.is_lost(round_):
             if now < round_.closes_at and void_queries.open_void_request(round_.id) is None:
-                move_void(CLOCK_ACTOR, round_, now, "key")  # after closing the clock does
+                move_void(CLOCK_ACTOR, round_, now, "key")  # After closing, the scheduler files it.
         elif round_.resolve_by == "residents":
             _tell(round_, moment, now)
 
 
 def _tell(round_: Round, since: dict[str, str], now: datetime) -> None:
-    """The whole roll, for who had voted before may have changed their ballot; not once nobody can cast any more."""
+    """Notify staff of the restore and, while voting is still possible, ask the whole roll to cast again.
+
+    Everyone is told, because an earlier voter may have changed their ballot since the backup.
+    """
     url, place = f"/rounds/{round_.code}", queries.place_of(round_)
     staff = {one.person_id for one in people.holders(round_.path, now, ("worker", "moderator"))}
     send_notification(staff, build_message(FORGOTTEN, round=round_.code, since=since), url, now, at_once=True)

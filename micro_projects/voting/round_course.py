@@ -1,4 +1,4 @@
-"""A round's course as its page tells it: what is over, what is going on, who does it until when, what comes next."""
+"""The timeline on a round's page: finished, current and upcoming steps, with their deadlines."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ from micro_projects.voting.rounds.models import Round, VoidRequest
 
 ORDER = ("vote", "enter", "reconcile", "count", "adopt", "result")
 AT = {"frozen": -1, "open": 0, "closed": 1, "entering": 1, "reconciled": 3, "counted": 4, "adopted": 5}
-"""Which of `ORDER` is going on in each state."""
+"""Round state → index of the current step in `ORDER`."""
 
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """One line of the timeline. `ends`: a last minute; `at`: a moment."""
+    """One step of the timeline. `ends` is a deadline; `at` is when it happened."""
 
     title: str
     state: str
@@ -43,23 +43,23 @@ class Step:
 
 
 class Waiting(NamedTuple):
-    """What a round's page asks first, in one statement."""
+    """What a round is waiting for, loaded in one query for its page."""
 
     motion: VoidRequest | None
-    """The motion to void that waits."""
+    """The pending motion to void, if any."""
     entered: bool
-    """Somebody said that all paper is entered."""
+    """Whether paper entry was declared complete."""
     differs: bool
-    """Its counts differ, or did when it was reconciled."""
+    """Whether the round has a count difference, now or at reconciliation."""
 
     @property
     def held(self) -> bool:
-        """Nothing is left for the round but to be voided: the program moved it."""
+        """Whether the system has moved to void the round, because no other option is left."""
         return self.motion is not None and self.motion.by_id is None
 
 
 def waiting(round_: Round) -> Waiting:
-    """Of one round."""
+    """Load the round's pending motion to void, paper entry status and difference flag."""
     row = db.session.execute(*_waiting(round_.id)).one()
     return Waiting(row[0], row[1] is not None, row[2])
 
@@ -79,7 +79,9 @@ def _waiting(round_id: int) -> Select[VoidRequest, int, bool]:
 
 
 def after_void(round_: Round) -> tuple[list[str], bool]:
-    """Titles of what was approved before the round was voided; whether anything of it is to be voted on again."""
+    """For a void round, return the titles approved before it was voided and whether any proposal will be voted on
+    again.
+    """
     if round_.state != "void":
         return [], False
     every = queries.proposals_of(round_.id)
@@ -88,13 +90,15 @@ def after_void(round_: Round) -> tuple[list[str], bool]:
 
 
 def roll_awaited(round_: Round) -> datetime | None:
-    """Until when the next round waits for the roll to be put right; none follows in a cycle that has ended."""
+    """Return the deadline for correcting the roll after this void round; None if there is none or the cycle has
+    ended.
+    """
     until = roll_until(round_)
     return until if until and db.session.get_one(Cycle, round_.cycle_id).state == "open" else None
 
 
 def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: datetime) -> list[Step]:
-    """The steps of a round of ours, whoever resolves it."""
+    """Build the round's timeline steps; empty for an imported round."""
     if round_.imported:
         return []
     if round_.resolve_by == "council":
@@ -170,7 +174,7 @@ def _count(round_: Round, state: str) -> Step:
 
 
 def _adopt(round_: Round, state: str) -> Step:
-    if state == "done":  # by the council, or by the sub-district in its place
+    if state == "done":  # Adopted by the council, or by the sub-district in its place.
         return Step(_("结果已确认"), state, at=round_.state_since)
     return Step(_("议事会确认"), state, _("居民议事会确认结果，不能改换项目。"))
 

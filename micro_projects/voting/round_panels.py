@@ -1,10 +1,9 @@
-"""What a purpose of the package adds to a round's page: one function and one line in `PANELS` each.
+"""The panels that voting's sub-packages add to a round's page; each is one function listed in `PANELS`.
 
-A panel is called when a round's page is shown, whoever looks, with the round, who looks (None: signed out) and the
-instant. It returns its part of the page as safe HTML, made with ``render_template("voting/_<purpose>.html", …)``, or
-None where it has nothing to say: in an imported round, and in states in which it does not matter, without asking
-the database anything. It may take two statements, no more. Panels stand below what happens next and the turnout, in
-the order of `PANELS`. A panel's module imports neither this one nor `round_views`.
+A panel is called with the round, the viewer (None if signed out) and the time. It returns safe HTML from
+``render_template("voting/_<purpose>.html", …)``, using at most two queries. Where it does not apply, as in an
+imported round, it returns None without a query. Panels appear below the next step and the turnout, in the order of
+`PANELS`. A panel's module must not import this module or `round_views`.
 """
 
 from __future__ import annotations
@@ -32,6 +31,6 @@ PANELS: tuple[Panel, ...] = (
 
 
 def shown(round_: Round, actor: Actor | None, now: datetime) -> list[Markup]:
-    """Every panel that has something to say, in order."""
+    """Render the round page's panels that apply, in order."""
     made = (panel(round_, actor, now) for panel in PANELS)
     return [part for part in made if part is not None]

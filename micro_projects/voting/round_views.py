@@ -1,4 +1,4 @@
-"""Pages of rounds: what they are, how many have voted, motions to void."""
+"""Routes for listing and showing rounds, and for motions to void one."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from micro_projects.web.preview import publish
 @bp.get("/c/<place>/<int:year>/rounds")
 @allow("round.read")
 def index(place: str, year: int) -> Any:
-    """The rounds of a community's year, and those brought in from elsewhere."""
+    """List a community's rounds for a year, and its imported rounds."""
     community = places.place(place)
     rounds = [*queries.listed(community.id, year), *queries.imported(community.id)]
     return render_template(
@@ -50,7 +50,7 @@ def index(place: str, year: int) -> Any:
 @bp.get("/rounds/<code>", endpoint="round")
 @allow("round.read")
 def round_page(code: str) -> Any:
-    """What is voted on, when, who may; how many have voted. Never a choice."""
+    """Show a round's projects, dates, eligibility and turnout. Never shows a voter's choices."""
     return _round_page(queries.round_or_404(code), VoidForm(), None)
 
 
@@ -112,14 +112,14 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
 @bp.get("/rounds/<code>/ballot.pdf")
 @allow("round.read")
 def specimen(code: str) -> Any:
-    """The ballot's specimen on paper."""
+    """Download the round's specimen ballot as a PDF."""
     return documents.send_pdf(lambda: printing.specimen(queries.round_or_404(code)), f"{code}-ballot")
 
 
 @bp.post("/rounds/<code>/void")
 @allow("round.ask_void")
 def ask_void(code: str) -> Any:
-    """Move that the round be voided."""
+    """File a motion to void the round."""
     round_, form = queries.round_or_404(code), VoidForm()
     by = get_actor()
     return handle_form(
@@ -134,7 +134,7 @@ def ask_void(code: str) -> Any:
 @bp.post("/rounds/<code>/void/consent")
 @allow("round.consent_void")
 def consent_void(code: str) -> Any:
-    """The district agrees to a second void."""
+    """Record the district's consent to voiding a second round in the cycle."""
     round_, by = queries.round_or_404(code), get_actor()
     with publish() as at:
         motion = void_queries.request_or_refuse(round_.id)

@@ -1,4 +1,4 @@
-"""What voters are told about ballot secrecy. It depends on where the round's key is (docs/ballot-secrecy.md)."""
+"""What voters are told about ballot secrecy, which depends on who holds the key (docs/security/ballot-secrecy.md)."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ PATH = "/ballot-secrecy"
 
 
 def describe_secrecy(round_: Round) -> str:
-    """The one sentence that every page and printed letter of a round uses."""
+    """Return the sentence on ballot secrecy that all of a round's pages and voting letters use."""
     if round_.public_key is None:
         return str(_("纸质选票不记名，由工作人员录入。"))
     if has_keepers(round_):

@@ -1,4 +1,4 @@
-"""The weeks of a vote on a worker's desk: letters and ballots to print, booths to open, readings that need a ruling."""
+"""Workers' tasks during a vote: print letters and ballots, announce and staff booths, settle differing entries."""
 
 from __future__ import annotations
 
@@ -30,7 +30,9 @@ RULE = N_("%(round)s：有%(count)s张选票两个人录得不一样，等您对
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """One statement for the rounds, one for booths; of a round whose paper is read, one more."""
+    """Return a worker's tasks for running rounds: one query for rounds, one for booths and one per round being
+    entered.
+    """
     if "worker" not in actor.roles:
         return []
     rounds = db.session.execute(*_rounds(actor)).all()
@@ -80,7 +82,7 @@ def _booth_announced() -> ColumnElement[bool]:
 
 
 def _booths(voting: dict[int, Round], now: datetime) -> Iterator[DeskItem]:
-    """Those open now or within a day."""
+    """Yield a task for each booth shift that is in progress or starts within a day."""
     if not any("booth" in one.channels.split() for one in voting.values()):
         return
     query = select(BoothShift).where(
@@ -95,7 +97,7 @@ def _booths(voting: dict[int, Round], now: datetime) -> Iterator[DeskItem]:
 
 
 def _rulings(round_: Round, actor: Actor) -> Iterator[DeskItem]:
-    """Whoever read a ballot does not rule on it."""
+    """Yield a task if the round has unsettled ballots that the actor may settle, having made neither entry."""
     mine = [
         one
         for one in entry_queries.differences(round_.id)

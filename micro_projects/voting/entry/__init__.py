@@ -1,1 +1,5 @@
-"""Paper ballots read by two people."""
+"""Double entry of paper ballots: two workers enter each ballot and a third person settles any disagreement.
+
+A *pass* is one worker's entry session, by keyboard or file. Start with `actions.py`; the models are in
+`voting.paper`.
+"""

@@ -1,4 +1,4 @@
-"""Ballots out of the box: two people read each, a third settles where they differ, somebody says it is all."""
+"""Enter paper ballots, settle differing entries, and declare entry complete."""
 
 from __future__ import annotations
 
@@ -28,7 +28,10 @@ FINISHED = N_(
 
 
 def enter(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) -> PaperEntry:
-    """What one worker reads from one ballot, in a sitting of their own."""
+    """Record one worker's entry of one paper ballot, starting an entry pass if they have none open.
+
+    Raises `Refused` if the serial is unknown or cancelled, or was already entered by this worker or by two others.
+    """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
     sitting = paper_entry_queries.open_pass(round_.id, by.id) or _begin(by, round_, "keyboard", now)
@@ -38,7 +41,7 @@ def enter(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) ->
 
 
 def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now: datetime) -> PaperPass:
-    """A file's good lines, as this worker's reading: all of them, and that sitting is finished."""
+    """Record an uploaded file's (serial, marks) rows as one finished entry pass of this worker, all or nothing."""
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
     require(lines, paper_rules.NOTHING_ENTERED)
@@ -55,7 +58,7 @@ def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
 
 
 def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now: datetime) -> PaperPass:
-    """The rows of `enter_file`."""
+    """Insert a finished entry pass and its ballots, without the checks and audit entry of `enter_file`."""
     sitting, at = _begin(by, round_, "file", now), bulk.encode_instant(now)
     same = (round_.id, sitting.id, by.id, at)
     rows = [(*same, serial, marks.content, marks.reason) for serial, marks in lines]
@@ -96,9 +99,10 @@ def _enter(
 
 
 def undo(by: Actor, round_: Round, now: datetime, *, shown: str = "") -> str:
-    """Take back one's own newest line, while the sitting is not finished. Its serial.
+    """Undo the worker's latest entry in their open pass and return its serial.
 
-    `shown`: the serial that one's page had as the newest; no other line is taken back then.
+    If `shown` is given, raises `Refused` unless it is that entry's serial, so that a stale page undoes nothing
+    else.
     """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
@@ -113,7 +117,10 @@ def undo(by: Actor, round_: Round, now: datetime, *, shown: str = "") -> str:
 
 
 def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
-    """This sitting is over: its lines are compared and can no longer be taken back. How many they are."""
+    """Finish the worker's open entry pass and return its ballot count.
+
+    Its entries are then compared and cannot be undone.
+    """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
     sitting = require_found(paper_entry_queries.open_pass(round_.id, by.id), paper_rules.NOTHING_ENTERED)
@@ -125,7 +132,10 @@ def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
 
 
 def close_pass(by: Actor, round_: Round, person_id: int, now: datetime) -> None:
-    """End the sitting of somebody who cannot: its lines stay their reading, and each still needs another's."""
+    """Finish another worker's open entry pass in their absence.
+
+    Its entries stand, and each still needs a second entry.
+    """
     permit(by, "paper.close_pass", round_.place_id, round_.path)
     _require_entering(round_)
     readers = {one.person_id for one in paper_entry_queries.progress(round_.id)}
@@ -138,7 +148,10 @@ def close_pass(by: Actor, round_: Round, person_id: int, now: datetime) -> None:
 
 
 def settle(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) -> None:
-    """A third person says what a ballot says, with it in hand, where two read it differently."""
+    """Record a third person's ruling on a paper ballot that two workers entered differently.
+
+    Raises `Refused` if there is no open difference or `by` made one of the two entries.
+    """
     permit(by, "paper.settle", round_.place_id, round_.path)
     _require_entering(round_)
     shown = paper_numbers.serial(serial)
@@ -160,9 +173,10 @@ def settle(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) -
 
 
 def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -> None:
-    """All of the box is entered and settled: paper holds the round up no longer, and its figures are public.
+    """Declare paper entry complete and publish its figures, so that the round can be reconciled.
 
-    `in_box` was counted by hand; `because` is public, needed where it is late.
+    `in_box` is the hand count of the ballot box and must match the entries. `because` is a public reason, required
+    after the deadline. Raises `Refused` while a pass is open or a ballot is entered only once or unsettled.
     """
     permit(by, "paper.finish", round_.place_id, round_.path)
     _require_entering(round_)

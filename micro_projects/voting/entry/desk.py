@@ -1,4 +1,4 @@
-"""What waits for a worker about paper: runs to count, ballots to read until when, differences to settle."""
+"""Task-list items for workers about paper ballots: count a print run, return unused sheets, enter ballots."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ TAKE_BACK = N_("登记退回%(round)s没用的空白选票")
 
 
 def items(actor: Actor, now: datetime) -> list[DeskItem]:
-    """One statement."""
+    """Return a worker's paper-ballot tasks, in one query."""
     if not actor.roles & _ROLES:
         return []
     found: list[DeskItem] = []

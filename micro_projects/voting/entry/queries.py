@@ -1,4 +1,4 @@
-"""Reading entry: what a worker typed in this sitting, what two read differently, and how far everybody is."""
+"""Queries for paper ballot entry: passes, entries, progress and differences between the two entries."""
 
 from __future__ import annotations
 
@@ -22,29 +22,29 @@ from micro_projects.voting.rounds.models import Round
 
 
 def deadline(round_: Round, working_days: Calendar | None = None) -> datetime:
-    """Until when paper is to be entered: the round's working days after the last day of voting.
+    """Return the deadline for entering paper ballots: `entering_days` working days after the last voting day.
 
-    `working_days`: the calendar in force, for who asks of several rounds; else it is read.
+    Pass `working_days` to avoid loading the calendar for each of several rounds.
     """
     last_day = (
         round_.closes_at - timedelta.resolution
-    )  # a round that closes at midnight closes with the day before
+    )  # A round that closes at midnight ends on the previous day.
     return add_working_days(last_day, round_.entering_days, working_days or places.calendar())
 
 
 def numbers(round_id: int) -> dict[int, str]:
-    """The number each project bears on the sheets, and its code."""
+    """Map each project's number on the paper ballot to its code, omitting withdrawn projects."""
     return {line.place: line.code for line in queries.projects(round_id) if not line.withdrawn}
 
 
 def serial(round_id: int, digits: str) -> PaperSerial | None:
-    """A counted sheet's serial."""
+    """Return the round's serial with these digits, or None if it is unknown or its print run is not yet counted."""
     row = db.session.get(PaperSerial, (round_id, digits))
     return row if row is not None and row.run_id is None else None
 
 
 def open_pass(round_id: int, person_id: int) -> PaperPass | None:
-    """A worker's sitting that is not finished."""
+    """Return the worker's unfinished entry pass, or None."""
     return db.session.scalar(*_select_open_pass(round_id, person_id))
 
 
@@ -56,13 +56,13 @@ def _select_open_pass(round_id: int, person_id: int) -> Select[PaperPass]:
 
 
 def open_passes(round_id: int) -> int:
-    """How many sittings are not finished."""
+    """Count the round's unfinished entry passes."""
     query = select(func.count()).where(PaperPass.round_id == round_id, PaperPass.finished_at.is_(None))
     return db.session.scalar(query) or 0
 
 
 def entries(round_id: int, digits: str) -> Sequence[PaperEntry]:
-    """What was read from one ballot, not undone."""
+    """Return the entries of the ballot with this serial, oldest first, excluding undone ones."""
     query = select(PaperEntry).where(
         PaperEntry.round_id == round_id, PaperEntry.serial == digits, PaperEntry.undone_at.is_(None)
     )
@@ -70,7 +70,7 @@ def entries(round_id: int, digits: str) -> Sequence[PaperEntry]:
 
 
 class Sheets(NamedTuple):
-    """A round's serials: all that were counted, those cancelled, those one worker has read, those two have."""
+    """A round's ballot serials: all valid ones, those cancelled, those one worker entered, and those entered twice."""
 
     counted: set[str]
     cancelled: set[str]
@@ -78,7 +78,7 @@ class Sheets(NamedTuple):
     twice: set[str]
 
     def against(self, digits: str) -> Refusal | None:
-        """Why that worker cannot enter this ballot."""
+        """Return the reason why the worker cannot enter the ballot with this serial, or None if they can."""
         if digits not in self.counted:
             return paper_rules.NO_SERIAL
         if digits in self.cancelled:
@@ -89,7 +89,7 @@ class Sheets(NamedTuple):
 
 
 def sheets(round_id: int, person_id: int) -> Sheets:
-    """For a whole table of ballots: one statement, each list as one text."""
+    """Load the serial sets needed to validate a worker's uploaded ballots, in one query."""
     counted = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.run_id.is_(None))
     read = select(PaperEntry.serial).where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
     lists = (
@@ -103,19 +103,19 @@ def sheets(round_id: int, person_id: int) -> Sheets:
 
 
 def last_of(pass_id: int, limit: int) -> Sequence[PaperEntry]:
-    """The newest lines of a sitting, newest first."""
+    """Return the latest `limit` entries of an entry pass, newest first, excluding undone ones."""
     query = select(PaperEntry).where(PaperEntry.pass_id == pass_id, PaperEntry.undone_at.is_(None))
     return db.session.scalars(query.order_by(PaperEntry.id.desc()).limit(limit)).all()
 
 
 def count_of(pass_id: int) -> int:
-    """How many lines a sitting holds."""
+    """Count an entry pass's ballots, excluding undone ones."""
     query = select(func.count()).where(PaperEntry.pass_id == pass_id, PaperEntry.undone_at.is_(None))
     return db.session.scalar(query) or 0
 
 
 class Progress(NamedTuple):
-    """How many ballots somebody has read, and whether their sitting goes on."""
+    """How many ballots one worker has entered, and whether they have a pass open."""
 
     person_id: int
     name: str
@@ -124,7 +124,7 @@ class Progress(NamedTuple):
 
 
 def progress(round_id: int) -> list[Progress]:
-    """Everybody who has read ballots: never what."""
+    """Return each worker's entry progress, without any ballot content."""
     open_ = func.max(PaperPass.finished_at.is_(None).cast(db.Integer))
     query = (
         select(PaperPass.by_id, Person.public_name, func.count(PaperEntry.id), open_)
@@ -138,7 +138,7 @@ def progress(round_id: int) -> list[Progress]:
 
 
 def read_once(round_id: int) -> int:
-    """How many ballots only one person has read."""
+    """Count the paper ballots that only one person has entered."""
     return db.session.scalar(*_select_read_once(round_id)) or 0
 
 
@@ -155,7 +155,7 @@ def _select_read_once(round_id: int) -> Select[int]:
 
 
 class Difference(NamedTuple):
-    """A ballot that two read differently, after both sittings were finished."""
+    """A ballot that two workers entered differently in finished passes, with its settlement if there is one."""
 
     serial: str
     first: PaperEntry
@@ -166,7 +166,7 @@ class Difference(NamedTuple):
 
 
 def differences(round_id: int, digits: str = "") -> list[Difference]:
-    """Every ballot two read differently, settled or not, or only that serial: one statement."""
+    """Return the ballots entered differently, settled or not; with `digits`, only that serial. One query."""
     asked = _difference(round_id, digits) if digits else _differences(round_id)
     return [Difference(row[0].serial, *row) for row in db.session.execute(*asked)]
 

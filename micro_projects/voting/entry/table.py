@@ -1,7 +1,7 @@
-"""A table of ballots as a worker's spreadsheet gives it: rows of text. No database.
+"""Parse a worker's spreadsheet of paper ballots into rows of text. No database access.
 
-A choice that a comma or a spreadsheet took away must never leave a ballot with the others: what no heading explains
-refuses the file, and what became a date or a number with decimals is a fault of its row.
+A ballot must never be accepted with a choice lost to a comma or to spreadsheet formatting. An unrecognised column
+therefore rejects the file, and a cell converted to a date or a decimal is an error in its row.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ __all__ = [
     "NOT_A_TABLE",
     "TOO_FORMATTED",
     "UNPACKED",
-]  # offered here before tables were one
+]  # Re-exported for backward compatibility.
 
 BESIDE = SMALL
 TOO_FORMATTED = replace(TOO_MUCH, code="table_too_formatted")
@@ -59,7 +59,9 @@ IN_DOUBT = N_(
 
 
 class InDoubt(str):
-    """A lone 1 to 4 that is not known to be a text: the project, or the code 01 to 04 without its zero."""
+    """A lone 1 to 4 in a non-text cell: either a project number or an invalid-ballot code 01 to 04 without its
+    zero.
+    """
 
     __slots__ = ()
 
@@ -68,7 +70,7 @@ def _serial(value: Value, written: ColumnFormat) -> str:
     typed = _typed(value)
     if kinds.EXPONENT.fullmatch(typed):
         raise CellError(kinds.LOST, typed)
-    typed = re.sub(r"(?<=\d)\.0+$", "", typed)  # a spreadsheet took it for a number
+    typed = re.sub(r"(?<=\d)\.0+$", "", typed)  # The spreadsheet treated it as a number.
     if typed and not re.fullmatch(r"[\d\s\-‐–—－]+", typed):
         raise CellError(WRONG_SERIAL.why, typed)
     return typed
@@ -85,7 +87,7 @@ def _marks(value: Value, written: ColumnFormat) -> str:
 
 
 def _typed(value: Value) -> str:
-    """What was typed, as a text."""
+    """Return a cell's value as text. Raises `CellError` for a date, a decimal, a boolean or a formula."""
     if isinstance(value, date | time | timedelta):
         raise CellError(kinds.BECAME_DATE, value)
     if isinstance(value, bool) or (isinstance(value, float) and not (value.is_integer() and value < 1e9)):
@@ -115,7 +117,10 @@ SAMPLE = BALLOTS.sample
 
 
 def table(data: bytes, told: Mapping[str, str] | None = None) -> Read:
-    """The table in a file; refused when it is none or a column in it is not understood. `told`: what headings are."""
+    """Parse an uploaded ballot table. `told` holds the user's mapping of headings to columns.
+
+    Raises `Refused` if the file is too large, is not a table or has an unrecognised column.
+    """
     require(len(data) <= LARGEST, TOO_BIG)
     try:
         return read(read_workbook(data), BALLOTS, told)

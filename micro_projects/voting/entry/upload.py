@@ -1,4 +1,4 @@
-"""A table of ballots held against the round: every bad line with its number and reason, and the good ones."""
+"""Validate an uploaded ballot table against the round, separating valid rows from errors."""
 
 from __future__ import annotations
 
@@ -25,24 +25,24 @@ _TWICE = N_("票号和第%(other)d行重复。")
 
 @dataclass(frozen=True, slots=True)
 class Checked:
-    """A file as read: `good` are (serial, marks) in the order of the file."""
+    """A validated upload: the `good` (serial, marks) rows in file order, the errors, and a preview."""
 
     good: list[tuple[str, Marks]]
     faults: list[Fault]
     shown: ImportPreview | None = None
 
     def kept(self) -> str:
-        """The good lines, to be carried until they are confirmed."""
+        """Serialise the valid rows as JSON, to be stored until the worker confirms them."""
         return json.dumps([[serial, marks.content, marks.reason] for serial, marks in self.good])
 
 
 def taken(kept: str) -> list[tuple[str, Marks]]:
-    """The good lines as they were carried."""
+    """Parse the (serial, marks) rows serialised by `Checked.kept`."""
     return [(serial, Marks(content, reason)) for serial, content, reason in json.loads(kept)]
 
 
 def check(round_: Round, person_id: int, data: bytes, told: Mapping[str, str] | None = None) -> Checked:
-    """Read a file as this worker's reading; a `Refused` when it cannot be read at all."""
+    """Validate an uploaded file as this worker's ballot entries. Raises `Refused` if it cannot be read at all."""
     table = paper_table.table(data, told)
     rows, faults = table.rows, table.faults
     good: list[tuple[str, Marks]] = []
@@ -67,7 +67,7 @@ def check(round_: Round, person_id: int, data: bytes, told: Mapping[str, str] | 
 def _with_good_serials(
     round_: Round, person_id: int, rows: Sequence[Row], seen: dict[str, int], faults: list[Fault]
 ) -> list[tuple[Row, str]]:
-    """The rows whose serial may be entered by this worker; the others become faults."""
+    """Return (row, serial) for the rows whose serial this worker may enter; append the others to `faults`."""
     read: list[tuple[Row, str]] = []
     for row in rows:
         try:

@@ -1,4 +1,4 @@
-"""A table of ballots: checked line by line, then entered by a second press, all of its good lines or none."""
+"""Routes for uploading paper ballots as a table: validate first, then enter all valid rows on confirmation."""
 
 from __future__ import annotations
 
@@ -25,20 +25,20 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.transactions import begin_write
 
 MOST_FAULTS = 500
-"""How many bad lines a page shows."""
+"""Maximum number of row errors shown."""
 
 
 @bp.get("/rounds/<code>/paper/upload")
 @allow("paper.enter")
 def paper_upload_form(code: str) -> Any:
-    """Choose a file."""
+    """Show the form for uploading a table of paper ballots."""
     return _upload(round_for(code, "paper.enter"), UploadForm(formdata=None), None)
 
 
 @bp.get("/rounds/<code>/paper/upload/sample.csv")
 @allow("paper.enter")
 def paper_sample(code: str) -> Any:
-    """An empty table with the right headings."""
+    """Download a CSV template with the expected headings."""
     round_for(code, "paper.enter")
     answer = Response("\ufeff" + paper_table.SAMPLE, mimetype="text/csv")
     save_as(answer, "ballots.csv")
@@ -48,7 +48,7 @@ def paper_sample(code: str) -> Any:
 @bp.post("/rounds/<code>/paper/upload")
 @allow("paper.enter")
 def paper_upload_check(code: str) -> Any:
-    """Every bad line with its reason; what is good waits for a second press. Nothing is written yet."""
+    """Validate the uploaded table and show its errors. Valid rows await confirmation; no ballot is entered yet."""
     round_, form = round_for(code, "paper.enter"), UploadForm()
     if "token" not in request.form and not form.validate():
         return _upload(round_, form, None), 422
@@ -78,7 +78,7 @@ def paper_upload_check(code: str) -> Any:
 @bp.post("/rounds/<code>/paper/upload/confirm")
 @allow("paper.enter")
 def paper_upload_confirm(code: str) -> Any:
-    """Enter the good lines: all of them, or where one can no longer be entered, none."""
+    """Enter the validated rows: all of them, or none if one can no longer be entered."""
     round_, form = round_for(code, "paper.enter"), ConfirmForm()
     token = form.token.data or ""
     good = paper_upload.taken(pending_files.load_pending_file(token, _purpose(round_)))

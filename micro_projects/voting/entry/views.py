@@ -1,4 +1,4 @@
-"""Typing ballots in, with the keyboard alone; settling what two read differently; saying that it is all."""
+"""Routes for entering paper ballots by keyboard, settling differences, and declaring entry complete."""
 
 from __future__ import annotations
 
@@ -30,9 +30,9 @@ from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
 UNDO = "-"
-"""Typed instead of a serial: take back the newest line."""
+"""Typed in place of a serial to undo the latest entry."""
 SHOWN = 8
-"""How many of one's newest lines stay on the page."""
+"""How many of the worker's latest entries the page shows."""
 
 
 def _read(round_: Round, typed: str) -> Marks:
@@ -47,14 +47,14 @@ def _said(round_: Round, rows: Sequence[PaperEntry | PaperSettlement]) -> list[s
 @bp.get("/rounds/<code>/paper/entry")
 @allow("paper.enter")
 def paper_entry(code: str) -> Any:
-    """The next ballot."""
+    """Show the form for entering the next paper ballot."""
     return _entry(round_for(code, "paper.enter"), EntryForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/paper/entry")
 @allow("paper.enter")
 def paper_enter(code: str) -> Any:
-    """One ballot; a minus sign instead of a serial takes the newest back."""
+    """Enter one paper ballot; a minus sign in place of the serial undoes the latest entry."""
     round_, form = round_for(code, "paper.enter"), EntryForm()
     typed = (form.serial.data or "").strip()
 
@@ -100,7 +100,7 @@ def _entry(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
 @bp.post("/rounds/<code>/paper/entry/undo")
 @allow("paper.enter")
 def paper_undo(code: str) -> Any:
-    """Take one's newest line back."""
+    """Undo the worker's latest paper ballot entry."""
     round_ = round_for(code, "paper.enter")
     return handle_form(
         None,
@@ -117,7 +117,7 @@ def _undo(round_: Round, at: datetime) -> None:
 @bp.post("/rounds/<code>/paper/entry/finish")
 @allow("paper.enter")
 def paper_finish_pass(code: str) -> Any:
-    """One's sitting is over."""
+    """Finish the current worker's entry pass."""
     round_ = round_for(code, "paper.enter")
     with begin_write() as at:
         paper_entry_actions.finish_pass(get_actor(), round_, at)
@@ -127,20 +127,20 @@ def paper_finish_pass(code: str) -> Any:
 @bp.post("/rounds/<code>/paper/entry/close")
 @allow("paper.close_pass")
 def paper_close_pass(code: str) -> Any:
-    """Somebody else's is."""
+    """Finish another worker's entry pass on their behalf."""
     round_, whose = round_for(code, "paper.close_pass"), request.form.get("whose", 0, type=int)
     with begin_write() as at:
         paper_entry_actions.close_pass(get_actor(), round_, whose, at)
     return redirect(url_for("voting.paper_differences", code=code), 303)
 
 
-# -- two readings ---------------------------------------------------------------------------------------
+# Differences between the two entries
 
 
 @bp.get("/rounds/<code>/paper/differences")
 @allow("paper.settle")
 def paper_differences(code: str) -> Any:
-    """How far everybody is, and what two read differently."""
+    """Show each worker's entry progress and the ballots entered differently."""
     round_ = round_for(code, "paper.settle")
     there = paper_entry_queries.differences(round_.id)
     readings = [[d.first, d.second] for d in there]
@@ -165,7 +165,7 @@ def paper_differences(code: str) -> Any:
 @bp.get("/rounds/<code>/paper/differences/<serial>")
 @allow("paper.settle")
 def paper_difference(code: str, serial: str) -> Any:
-    """One ballot that two read differently: it is in your hand."""
+    """Show both entries of a disputed ballot, with the form to settle it."""
     round_ = round_for(code, "paper.settle")
     return _difference(round_, serial, SettleForm(formdata=None), None)
 
@@ -173,7 +173,7 @@ def paper_difference(code: str, serial: str) -> Any:
 @bp.post("/rounds/<code>/paper/differences/<serial>")
 @allow("paper.settle")
 def paper_settle(code: str, serial: str) -> Any:
-    """A third person settles it."""
+    """Settle a disputed ballot with a third person's reading."""
     round_, form = round_for(code, "paper.settle"), SettleForm()
     return handle_form(
         None,
@@ -201,20 +201,20 @@ def _difference(round_: Round, serial: str, form: SettleForm, refused: Refused |
     )
 
 
-# -- all of it ------------------------------------------------------------------------------------------
+# Completing entry
 
 
 @bp.get("/rounds/<code>/paper/finish")
 @allow("paper.finish")
 def paper_finish(code: str) -> Any:
-    """Is everything in?"""
+    """Show the form for declaring paper entry complete."""
     return _finish(round_for(code, "paper.finish"), FinishForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/paper/finish")
 @allow("paper.finish")
 def paper_finish_post(code: str) -> Any:
-    """It is: the figures are published, and the round goes on."""
+    """Declare paper entry complete and publish its figures."""
     round_, form = round_for(code, "paper.finish"), FinishForm()
     return handle_form(
         form,

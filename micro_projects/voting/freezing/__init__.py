@@ -1,1 +1,4 @@
-"""What a round freezes (P10)."""
+"""Freezing a round (P10): fixing its projects, costs, budget, counting rule and roll before voting.
+
+Start with `actions.py`; `facts.py` lists what is frozen and published.
+"""

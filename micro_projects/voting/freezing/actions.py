@@ -1,4 +1,6 @@
-"""P10: the round is frozen by the clock, with everything in it disclosed and hashed."""
+"""Freeze a round from the scheduler, publishing and hashing all its terms (P10), or end proposals that get no
+round.
+"""
 
 from __future__ import annotations
 
@@ -55,9 +57,10 @@ TOO_LITTLE = N_(
 
 
 def must_freeze_at(cycle: Cycle, candidates: Sequence[Candidate]) -> datetime | None:
-    """Until when what is ready waits for the others: some working days after the earliest D2 of what is ready.
+    """Return when the round freezes even if some proposals are not ready; None if none is ready.
 
-    What came back from a void round waits no longer than `repeat_by`.
+    This is `freeze_days` working days after the earliest D2 notice of a ready proposal, and no later than
+    `repeat_by` if proposals returned from a void round.
     """
     posted = [c.standing.d2_at for c in candidates if c.standing.ready and c.standing.d2_at]
     if not posted:
@@ -70,19 +73,23 @@ def must_freeze_at(cycle: Cycle, candidates: Sequence[Candidate]) -> datetime | 
 
 
 def may_freeze(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> bool:
-    """P10 for a cycle, now."""
+    """Return whether the cycle's round may be frozen now (P10): its proposals are ready or the wait is over."""
     standings = [c.standing for c in candidates]
     return rules.may_freeze(standings, must_freeze_at(cycle, candidates), now)
 
 
 def waits_after_void(void: Round, now: datetime) -> bool:
-    """Whether the round after this one waits: for the roll to be put right, or for money that is kept."""
+    """Return whether the round after a void one must still wait, for a roll correction or for money under review."""
     until = freezing_queries.roll_until(void)
     return (until is not None and now < until) or freezing_queries.review_until(void, now) is not None
 
 
 def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """What a void round left pays for no proposal, and no more is waited for: nobody is asked to vote in vain."""
+    """End the ready proposals when the money left after a void round can fund none, so that no pointless vote is
+    held.
+
+    Publishes that the round is not repeated. Raises `Refused` if that is not yet the case.
+    """
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     candidates, held = freezing_queries.candidates([cycle.id])[cycle.id], queries.of_cycle(cycle.id)
     require(may_freeze(cycle, candidates, now) and held and held[-1].state == "void", rules.NOT_ROUND_YET)
@@ -96,7 +103,8 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
         take_each([p for p in ready if p.state == "advanced"], "defer", by=by, at=now, no_money=True)
         for proposal in ready:
             notifications.no_money(proposal, now, some_left=bool(left))
-    if freezing_queries.is_not_repeated(held[-1]):  # these came later: their own entries tell of them
+    # Already published; these later proposals have their own log entries.
+    if freezing_queries.is_not_repeated(held[-1]):
         return
     words = (
         build_message(TOO_LITTLE, round=held[-1].code, left=left)
@@ -108,7 +116,11 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 
 def leave_excluded(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """What an earlier release put back though its group's place is taken ends, also where no round follows."""
+    """End proposals that an earlier release returned to the ballot although their exclusive group already has a
+    winner.
+
+    This applies even if no further round follows.
+    """
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     out = [c for c in freezing_queries.candidates([cycle.id])[cycle.id] if c.standing.back_in_vain]
     require(out and not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
@@ -116,7 +128,7 @@ def leave_excluded(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 
 def waited_out(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> list[Candidate]:
-    """Where nothing is ready: what its D2 let go, and has had as long as a ballot would wait for it."""
+    """If no proposal is ready, return those released from D2 whose `freeze_days` wait has expired; otherwise none."""
     if any(c.standing.ready for c in candidates):
         return []
     let_go = [(c, c.standing.d2_at) for c in candidates if c.standing.state == "advanced" and c.standing.gate]
@@ -127,7 +139,7 @@ def waited_out(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> 
 
 
 def leave_unready(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """After a void round that is deferred, as a freezing would: the wait has an end (invariant 14)."""
+    """After a void round, defer the proposals that did not become ready in time, as freezing would (invariant 14)."""
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     out = waited_out(cycle, freezing_queries.candidates([cycle.id])[cycle.id], now)
     held = queries.of_cycle(cycle.id)
@@ -136,9 +148,9 @@ def leave_unready(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 
 def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | None = None) -> Round:
-    """Put every ready proposal on the ballot, defer what is still held, and fix all of the round (P10).
+    """Create and publish the cycle's next round with every ready proposal on the ballot, deferring the rest (P10).
 
-    `ahead`: the roll as `enrolment.read` found it before the act.
+    `ahead` is the roll as `enrolment.read` loaded it before the transaction.
     """
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     candidates = freezing_queries.candidates([cycle.id])[cycle.id]
@@ -148,7 +160,8 @@ def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | Non
     for void in queries.of_cycle(cycle.id)[-1:] if number > 1 else ():
         require(not (waits_after_void(void, now) or freezing_queries.lacks_money(void)), rules.NOT_ROUND_YET)
     ready = [c.proposal for c in candidates if c.standing.ready]
-    roll = enrolment.read(cycle.pack.unit, cycle.place_id, ahead)  # before this act journals anything
+    # Must precede any audit entry written by this transaction.
+    roll = enrolment.read(cycle.pack.unit, cycle.place_id, ahead)
     _leave_off(by, [c for c in candidates if not c.standing.ready], now)
     place = db.session.get_one(Place, cycle.place_id)
     subject = journal.new_subject("round", f"{cycle.code}-R{number}", place.id, cycle.path, cycle.id)
@@ -193,9 +206,10 @@ def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | Non
 
 
 def _leave_off(by: Actor, others: Sequence[Candidate], now: datetime, *, no_list: bool = False) -> None:
-    """What was advanced is deferred; what came back from a void round and is excluded ends. Authors hear why.
+    """Defer the advanced proposals left off the ballot, end excluded ones from a void round, and notify their
+    authors.
 
-    `no_list`: after a void round, and no other is frozen.
+    `no_list`: no new round is being frozen.
     """
     facts = {"no_list": True} if no_list else {}
     held = [c for c in others if c.proposal.state == "advanced"]
@@ -221,7 +235,9 @@ def _line(
     group: str,
     opined: opinions.InForce | None,
 ) -> RoundProject:
-    """One line of the ballot: the text D2 disclosed, the opinion's price, else the estimate."""
+    """Build a project's ballot row from the text disclosed in D2, costed at the opinion's price or else the
+    estimate.
+    """
     return RoundProject(
         round_id=round_id,
         proposal_id=proposal.id,
@@ -237,7 +253,7 @@ def _line(
 
 
 def _keep(lines: Sequence[RoundProject]) -> None:
-    """By one statement: the session would send one for each line, to learn its key."""
+    """Insert the ballot rows in one statement; the ORM would send one per row to fetch its key."""
     columns = "round_id proposal_id code title text_hash place exclusive_group withdrawn official"
     values = attrgetter(*columns.split(), "cost.fen")
     bulk.insert_rows(RoundProject, f"{columns} cost", [values(line) for line in lines])
@@ -246,7 +262,7 @@ def _keep(lines: Sequence[RoundProject]) -> None:
 def _round(
     cycle: Cycle, subject: SubjectRow, number: int, lines: Sequence[RoundProject], voters: int, now: datetime
 ) -> Round:
-    """The round's row, from what is frozen."""
+    """Build the `Round` row with its frozen terms and their hash, creating the ballot key if residents vote."""
     pack = cycle.pack
     opens = rules.opening(cycles.phases(cycle.id)["voting"].starts_at, now, places.calendar().zone)
     closes = opens + timedelta(days=pack.round_days)

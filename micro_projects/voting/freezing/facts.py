@@ -1,4 +1,4 @@
-"""What a round freezes but its dates: the list, the money, the rule, the roll, as it is disclosed and hashed (P10)."""
+"""The terms that a round freezes, publishes and hashes (P10): projects, budget, counting rule and roll size."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ NUMBER_SOURCE = N_("抽签名单公布后第一期中国福利彩票3D开奖号�
 def frozen(
     cycle: Cycle, subject: SubjectRow, lines: Sequence[RoundProject], roll_size: int | None = None
 ) -> dict[str, Any]:
-    """All that is fixed but the dates, as it is disclosed; `roll_size` where the voters are counted already."""
+    """Return the round's frozen terms, except its dates, as published.
+
+    Pass `roll_size` if voters are already counted.
+    """
     pack, budget = cycle.pack, budget_of(cycle)
     return {
         "round": subject.code,
@@ -62,7 +65,9 @@ def frozen(
 
 
 def budget_of(cycle: Cycle) -> Money:
-    """All that the pool holds: what came in since the year began, too. Without a ledger what the pack says."""
+    """Return the round's budget: the ledger's available funds, including later income, or else the cycle rules'
+    figure.
+    """
     if voting_hooks.get_round_budget.is_implemented():
         available: Money = voting_hooks.get_round_budget(cycle.id)
         return available
@@ -70,7 +75,7 @@ def budget_of(cycle: Cycle) -> Money:
 
 
 def most_for_one(cycle: Cycle) -> Money:
-    """The most that one project could get in a round frozen now: with the allowance, where that can be used."""
+    """Return the highest cost one project could be funded at in a round frozen now, including any usable overshoot."""
     pack, budget = cycle.pack, budget_of(cycle)
     if pack.ballot_form == "budgeted":
         return budget
@@ -78,14 +83,16 @@ def most_for_one(cycle: Cycle) -> Money:
 
 
 def _allowance(cycle: Cycle, budget: Money) -> int:
-    """In basis points; none where nothing could use it, so that the urgent reserve is not kept for it."""
+    """Return the overshoot allowance in basis points; 0 if it cannot apply, so that no urgent reserve is held for
+    it.
+    """
     if not fits(cycle.pack, "overshoot"):
         return 0
     return rules.overshoot(cycle.pack.overshoot, budget, _urgent_reserve(cycle))
 
 
 def _urgent_reserve(cycle: Cycle) -> Money:
-    """What the last project may take beyond the budget: no more than this."""
+    """Return the urgent reserve available to cover the last project's overshoot."""
     if voting_hooks.get_allowed_overshoot.is_implemented():
         available: Money = voting_hooks.get_allowed_overshoot(cycle.id)
         return available
@@ -93,7 +100,7 @@ def _urgent_reserve(cycle: Cycle) -> Money:
 
 
 def voters(unit: str, place_id: int) -> Any:
-    """The entries that may vote: every resident, or of each household the one that stands first on the roll."""
+    """Return a query for the ids of the roll entries that vote: every resident, or each household's first entry."""
     in_force = (RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     query = select(RollEntry.id).where(*in_force)
     if unit == "household":
@@ -111,5 +118,5 @@ def _roll_size(unit: str, place_id: int) -> int:
 
 
 def as_hex(value: bytes | None) -> str | None:
-    """A hash as it is disclosed."""
+    """Return a hash as hex, or None for None."""
     return None if value is None else value.hex()

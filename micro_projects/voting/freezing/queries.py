@@ -1,4 +1,4 @@
-"""What P10 asks: which proposals of a cycle are ready for the ballot, which may still become so."""
+"""Queries for P10: which of a cycle's proposals are ready for the ballot, or may still become so."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ from micro_projects.web.formatting import ZONE
 
 
 class CycleDue(NamedTuple):
-    """An open cycle without a running or adopted round, and what its next round's number is."""
+    """An open cycle with no running or adopted round, and the number of its next round."""
 
     cycle_id: int
     voting_starts: datetime
@@ -48,12 +48,12 @@ class CycleDue(NamedTuple):
 
 
 def without_round(before: datetime) -> Sequence[CycleDue]:
-    """Open cycles whose voting phase begins before `before` and that have no round but void ones."""
+    """Return the open cycles whose voting phase starts by `before` and that have no running or adopted round."""
     return [CycleDue(row[0], row[1], row[2] + 1) for row in db.session.execute(select_without_round(before))]
 
 
 def select_without_round(before: Moment) -> Select[int, datetime, int]:
-    """The statement for it."""
+    """Build the query for `without_round`: (cycle id, start of voting, number of rounds so far)."""
     taken = (
         select(func.count())
         .select_from(Round)
@@ -71,12 +71,18 @@ def select_without_round(before: Moment) -> Select[int, datetime, int]:
 
 
 def roll_until(round_: Round) -> datetime | None:
-    """Of a round voided for its roll: until when that is put right, and the next is not frozen."""
+    """Return the deadline for correcting the roll of a round voided on that ground, else None.
+
+    No round freezes before it.
+    """
     return places.due_after(round_.state_since, ROLL_DAYS) if round_.void_ground == "roll" else None
 
 
 def review_until(void: Round, now: datetime, states: Sequence[str] = UNDER_REVIEW) -> datetime | None:
-    """Until when the next round waits, if it does: what is left pays for nothing, and a refusal may set money free."""
+    """Return until when the round after `void` waits for money, or None if it does not.
+
+    It waits if the remaining funds cover no proposal while a refused proposal under review may release more.
+    """
     until = repeat_by(void.state_since, ZONE)
     refused = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
     refused = refused.where(SubjectRow.cycle_id == void.cycle_id, Proposal.state.in_(states))
@@ -88,7 +94,7 @@ def review_until(void: Round, now: datetime, states: Sequence[str] = UNDER_REVIE
 
 
 def lacks_money(void: Round) -> bool:
-    """Whether what is left after a void round pays for none of the proposals that are ready for the next."""
+    """Return whether the funds left after a void round cover none of the ready proposals; False if none is ready."""
     assert void.cycle_id is not None
     ready = [c.proposal.id for c in candidates([void.cycle_id]).get(void.cycle_id, ()) if c.standing.ready]
     if not ready:
@@ -98,24 +104,24 @@ def lacks_money(void: Round) -> bool:
 
 
 def is_not_repeated(void: Round) -> bool:
-    """Whether it was disclosed that nothing of a void round is voted on again."""
+    """Return whether the public log says that this void round will not be repeated."""
     return any(entry.kind == NOT_REPEATED for entry in entries_of(void.ref))
 
 
 def cost_of(version: ProposalVersion, opined: opinions.InForce | None) -> Money:
-    """What a proposal costs on the ballot: the opinion's price, else the estimate."""
+    """Return a proposal's cost on the ballot: the opinion's price, else the estimate."""
     return version.estimate if opined is None or opined.price is None else opined.price
 
 
 class Candidate(NamedTuple):
-    """A proposal that is, or may still come, before the residents."""
+    """A proposal that is or may yet be on the ballot, with its readiness."""
 
     proposal: Proposal
     standing: Standing
 
 
 def candidates(cycle_ids: Sequence[int]) -> dict[int, list[Candidate]]:
-    """Per cycle, by code: everything alive up to the ballot. A few statements, whatever their number."""
+    """Return the ballot candidates by cycle id, sorted by code, in a fixed number of queries."""
     rows = _with_d2(cycle_ids)
     ids = [proposal.id for proposal, *_ in rows]
     conditions = condition_queries.load_conditions(proposal for proposal, *_ in rows)
@@ -138,8 +144,10 @@ def candidates(cycle_ids: Sequence[int]) -> dict[int, list[Candidate]]:
 def _with_d2(
     cycle_ids: Sequence[int],
 ) -> Sequence[tuple[Proposal, datetime | None, datetime | None, int, bool, bool]]:
-    """Proposals with their newest D2: posted when, let go when, how many open objections hold it; whether excluded;
-    whether the vote that advanced it was put on notice.
+    """Return the cycles' candidate proposals with the status of their latest D2 notice.
+
+    Each row is (proposal, posted at, released at, open objections, excluded by its group, advancing vote
+    published).
     """
     rows = db.session.execute(*_select_with_d2(cycle_ids))
     return [(row[0], row[1], row[2], row[3], row[4], row[5]) for row in rows]
@@ -182,7 +190,7 @@ def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def _same_text(proposal_ids: Sequence[int]) -> set[int]:
-    """Proposals whose version in force is the text of their newest D2, with nothing owed after an objection."""
+    """Return the ids of proposals whose current text is that of their latest D2, with no rewrite outstanding."""
     return set(db.session.scalars(*_select_same_text(proposal_ids)))
 
 
@@ -209,20 +217,22 @@ def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
 
 
 def never_rewritten(proposal_ids: Sequence[int]) -> set[int]:
-    """Of which an upheld objection asked a new version that did not come: they cannot be approved."""
+    """Return the ids of proposals that still owe a new version after an upheld objection, and so cannot be
+    approved.
+    """
     query = select(Rerun.proposal_id).where(Rerun.proposal_id.in_(proposal_ids), Rerun.settled_at.is_(None))
     return set(db.session.scalars(query))
 
 
 def in_standing_round(proposal_ids: Sequence[int]) -> set[int | None]:
-    """Those of these proposals that are on the ballot of a round that is not void."""
+    """Return the given proposal ids that are on the ballot of a round that is not void."""
     query = select(RoundProject.proposal_id).join(Round, Round.id == RoundProject.round_id)
     query = query.where(RoundProject.proposal_id.in_(proposal_ids), Round.state != "void")
     return set(db.session.scalars(query))
 
 
 def versions(proposal_ids: Sequence[int]) -> dict[int, ProposalVersion]:
-    """The version in force of each proposal."""
+    """Return each proposal's current version, by proposal id."""
     rows = db.session.scalars(*_versions(proposal_ids))
     return {row.proposal_id: row for row in rows}
 

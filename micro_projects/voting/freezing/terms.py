@@ -1,4 +1,4 @@
-"""What a round froze, as the count takes it. Pure; the application and whoever verifies from outside read it alike."""
+"""Convert a round's frozen terms to counting parameters. Pure, and shared with the independent verifier."""
 
 from __future__ import annotations
 
@@ -12,34 +12,35 @@ from micro_projects.voting.counting.round_data import Form, Number
 COUNTED_AS: Mapping[str, Form] = MappingProxyType(
     {"approval": "approval", "budgeted": "approval", "ranked": "ranked", "points": "points"}
 )
-"""A ballot's form → how it is scored."""
+"""Ballot form → the form by which it is scored."""
 FEN_IN_YUAN = 100
-"""Each voter's start under ``mes_add1`` is a whole number of yuan, so that a file in yuan counts the same."""
+"""Add1's first per-voter budget is a whole number of yuan, so that a file in yuan gives the same count."""
 
 
 def min_score(floor: int, share: int, ballots: int) -> int:
-    """The threshold: `floor`, or `share` basis points of the counted ballots rounded up, whichever is more."""
+    """Return the score threshold: the greater of `floor` and `share` basis points of `ballots`, rounded up."""
     return max(floor, -(-share * ballots // 10_000))
 
 
 def least_of(rule: str, floor: int | None, share: int | None, ballots: int) -> int | None:
-    """The least score for so many ballots, None under a rule that has none."""
+    """Return the score threshold for this many ballots, or None if the rule has no threshold."""
     if rule != "greedy_threshold" or floor is None:
         return None
     return min_score(floor, share or 0, ballots)
 
 
 def borda_top(form: str, most: int) -> int | None:
-    """k of the Borda count k, k−1, …: how many a ballot may rank."""
+    """Return the Borda score of a first preference (`most`) for ranked ballots, else None."""
     return most if form == "ranked" else None
 
 
 def counting_rule(
     name: str, least: Number | None, groups: Iterable[tuple[str, str]], overshoot: int, add_step: int
 ) -> Rule:
-    """The rule with its parameters. `groups`: project and the mark of its exclusive group, empty where it has none.
+    """Build a counting `Rule` from a round's frozen terms.
 
-    `overshoot` in basis points of the budget, `add_step` in fen.
+    `groups` pairs each project with its exclusive group's label, or "". `overshoot` is in basis points of the
+    budget and `add_step` in fen.
     """
     exclusive: dict[str, frozenset[str]] = {}
     for project, group in groups:

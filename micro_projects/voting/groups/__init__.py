@@ -1,1 +1,4 @@
-"""Proposals that exclude each other."""
+"""Exclusive groups: sets of proposals of which at most one can be funded.
+
+The moderator defines them before a round freezes. Start with `actions.py`.
+"""

@@ -1,4 +1,4 @@
-"""The moderator says which proposals exclude each other (at one spot, or variants of one wish), until freezing."""
+"""Create and dissolve exclusive groups (proposals for the same site, or alternatives) until the round freezes."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ from micro_projects.web.access import permit
 
 
 def make(by: Actor, cycle: Cycle, reason: str, codes: Sequence[str], now: datetime) -> ExclusiveGroup:
-    """At most one of these proposals can be funded."""
+    """Create an exclusive group of the proposals with these codes.
+
+    Raises `Refused` if the round is already frozen.
+    """
     permit(by, "ballot.group", cycle.place_id, cycle.path)
     require(not group_queries.is_frozen(cycle.id), group_rules.FROZEN)
     free = {proposal.code: proposal.id for proposal in group_queries.free(cycle.id)}
@@ -43,7 +46,7 @@ def make(by: Actor, cycle: Cycle, reason: str, codes: Sequence[str], now: dateti
 
 
 def end(by: Actor, cycle: Cycle, group: ExclusiveGroup, now: datetime) -> None:
-    """They do not exclude each other after all."""
+    """Dissolve an exclusive group. Raises `Refused` if the round is frozen or the group has already ended."""
     permit(by, "ballot.ungroup", cycle.place_id, cycle.path)
     require(not group_queries.is_frozen(cycle.id), group_rules.FROZEN)
     require(group.ended_at is None, group_rules.ENDED)

@@ -1,4 +1,4 @@
-"""Invariant 5 of exclusive groups on the data: a round funds at most one of a group, and has those it froze."""
+"""Check invariant 5 for exclusive groups: at most one member is funded, and groups match what was frozen."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ CHECK = "5 groups"
 
 
 def one_of_each() -> Iterator[Finding]:
-    """No group has two funded projects."""
+    """Report exclusive groups with more than one funded project."""
     query = (
         select(SubjectRow.code, RoundProject.exclusive_group, func.count())
         .join(SubjectRow, SubjectRow.id == RoundProject.round_id)
@@ -31,7 +31,7 @@ def one_of_each() -> Iterator[Finding]:
 
 
 def as_frozen() -> Iterator[Finding]:
-    """Each project is in the group that the round's frozen text names."""
+    """Report rounds whose projects' exclusive groups differ from the frozen terms."""
     query = select(Round).where(Round.imported.is_(False)).order_by(Round.id)
     for round_ in db.session.scalars(query).all():
         asked = select(RoundProject.code, RoundProject.exclusive_group).where(

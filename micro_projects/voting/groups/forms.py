@@ -1,4 +1,4 @@
-"""Shape of an exclusive group."""
+"""The form for creating an exclusive group."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.web.forms import Form, at_most, reject_personal_numbers, req
 
 
 class GroupForm(Form):
-    """Which proposals, and why only one of them can be."""
+    """The proposals of a new exclusive group, and the reason for it."""
 
     proposals = SelectMultipleField(
         _l("选择互斥的提案"),
@@ -31,7 +31,7 @@ class GroupForm(Form):
     submit = SubmitField(_l("设为互斥"))
 
     def offer(self, proposals: Sequence[Proposal]) -> None:
-        """What can be ticked."""
+        """Set the proposals offered as checkboxes."""
         self.proposals.choices = [
             SelectChoice(p.code, _("%(title)s，估价%(cost)s", title=p.title, cost=p.estimate))
             for p in proposals

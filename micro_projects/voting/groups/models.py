@@ -1,4 +1,4 @@
-"""Exclusive groups: proposals of which at most one can be funded, as the moderator names them before a freeze."""
+"""Models for exclusive groups: proposals of which at most one can be funded."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class ExclusiveGroup(Base):
-    """One group (互斥组) of a cycle. It is made and ended, never changed; the round freezes those that stand."""
+    """A cycle's exclusive group (互斥组). It can be ended but never edited; a round freezes the active ones."""
 
     __tablename__ = "exclusive_group"
     __table_args__ = (
@@ -21,9 +21,9 @@ class ExclusiveGroup(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     cycle_id: Mapped[int] = mapped_column(ForeignKey("cycle.id"))
     number: Mapped[int]
-    """Counted within the cycle, from 1."""
+    """Sequence number within the cycle, from 1."""
     reason: Mapped[str]
-    """Why only one can be: the same spot, two ways to do one thing."""
+    """Why only one can be funded, such as a shared site."""
     made_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     made_at: Mapped[datetime]
     ended_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
@@ -31,7 +31,7 @@ class ExclusiveGroup(Base):
 
 
 class ExclusiveMember(Base):
-    """That a proposal is in a group; in one at a time."""
+    """A proposal's membership of an exclusive group; it has at most one active membership."""
 
     __tablename__ = "exclusive_member"
     __table_args__ = (
@@ -69,7 +69,7 @@ add_check_trigger(
         "OLD.ended_at IS NOT NULL OR NEW.group_id <> OLD.group_id OR NEW.proposal_id <> OLD.proposal_id"
     ),
 )
-# What a round froze stays as it was: while one is under way or adopted, nothing of its cycle's groups changes.
+# A cycle's groups cannot change while it has a running or adopted round.
 _FROZEN = (
     "EXISTS (SELECT 1 FROM round r JOIN subject s ON s.id = r.id "
     "WHERE s.cycle_id = {cycle} AND r.state <> 'void')"

@@ -1,4 +1,4 @@
-"""Reading exclusive groups: those that stand, and the proposals that could still be put into one."""
+"""Queries for exclusive groups and the proposals that can still join one."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.rules import WAITING
 
 ALIVE = (*WAITING, "advanced", "on_ballot")
-"""States from which a proposal may still come on the next ballot."""
+"""Proposal states from which the next ballot can still be reached."""
 TAKEN = ("approved", "refused", "reconsidering")
-"""States that no void undoes, and in which a proposal is funded or may still be: it has its group's one place."""
+"""Proposal states that take a group's one slot: funded or possibly funded, and not undone by voiding a round."""
 
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """One that stands, with its proposals."""
+    """An active exclusive group with its proposals."""
 
     number: int
     reason: str
@@ -33,7 +33,7 @@ class Group:
 
 
 def standing(cycle_id: int) -> list[Group]:
-    """A cycle's groups that were not ended, oldest first. One statement."""
+    """Return a cycle's active exclusive groups, oldest first. One query."""
     groups: dict[int, Group] = {}
     for group, proposal in db.session.execute(*_standing(cycle_id)):
         groups.setdefault(group.number, Group(group.number, group.reason)).members.append(proposal)
@@ -52,7 +52,7 @@ def _standing(cycle_id: int) -> Select[ExclusiveGroup, Proposal]:
 
 
 def place_taken() -> ColumnElement[bool]:
-    """Of a `Proposal`: another of its group has the group's one place."""
+    """Return a SQL condition on `Proposal`: another member of its exclusive group is in a `TAKEN` state."""
     own, other = get_alias(ExclusiveMember, "own"), get_alias(ExclusiveMember, "other")
     rival = get_alias(Proposal, "rival")
     query = select(own.group_id).join(other, other.group_id == own.group_id)
@@ -62,12 +62,12 @@ def place_taken() -> ColumnElement[bool]:
 
 
 def excluded(proposal_ids: Sequence[int]) -> set[int]:
-    """Those of these proposals of which that holds."""
+    """Return the given proposal ids whose exclusive group's one slot is taken by another proposal."""
     return set(db.session.scalars(select(Proposal.id).where(Proposal.id.in_(proposal_ids), place_taken())))
 
 
 def free(cycle_id: int) -> Sequence[Proposal]:
-    """Proposals that may still come on the ballot and are in no group, by code."""
+    """Return the cycle's proposals that may still reach the ballot and are in no exclusive group, sorted by code."""
     query = (
         select(Proposal)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -82,24 +82,24 @@ def free(cycle_id: int) -> Sequence[Proposal]:
 
 
 def group_or_404(cycle_id: int, number: int) -> ExclusiveGroup:
-    """That one of the cycle, ended or not; refused when there is none."""
+    """Return the cycle's exclusive group with this number, even if ended. Raises `Refused` (404) if there is none."""
     query = select(ExclusiveGroup).where(ExclusiveGroup.cycle_id == cycle_id, ExclusiveGroup.number == number)
     return require_found(db.session.scalar(query), NO_GROUP)
 
 
 def members(group_id: int) -> Sequence[ExclusiveMember]:
-    """A group's rows."""
+    """Return an exclusive group's membership rows."""
     return db.session.scalars(select(ExclusiveMember).where(ExclusiveMember.group_id == group_id)).all()
 
 
 def next_number(cycle_id: int) -> int:
-    """The number of the cycle's next group."""
+    """Return the number for the cycle's next exclusive group."""
     query = select(func.max(ExclusiveGroup.number)).where(ExclusiveGroup.cycle_id == cycle_id)
     return (db.session.scalar(query) or 0) + 1
 
 
 def is_frozen(cycle_id: int) -> bool:
-    """Whether a round of the cycle is under way or adopted: then its groups stay as they are."""
+    """Return whether the cycle has a running or adopted round, which locks its exclusive groups."""
     query = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(SubjectRow.cycle_id == cycle_id, Round.state != "void")
     return db.session.scalar(query.limit(1)) is not None

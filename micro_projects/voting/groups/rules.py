@@ -1,4 +1,4 @@
-"""Which proposals may be said to exclude each other, and until when: pure."""
+"""Pure rules for forming and labelling exclusive groups."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Collection
 from micro_projects.kernel.refusal import N_, Refusal, require
 
 MARKS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-"""What a frozen group is called, in the round's facts and in explanations: the first is A."""
+"""The labels given to frozen groups in the round's terms and in explanations."""
 
 TOO_FEW = Refusal(
     "group_too_few", N_("互斥组至少要有两个提案，没有保存。"), N_("请勾选两个或更多提案。"), 422
@@ -30,14 +30,17 @@ TOO_MANY = Refusal(
 
 
 def require_group(chosen: Collection[str], free: Collection[str], standing: int) -> None:
-    """Two or more proposals, each of them alive and in no group, and not more groups than have a mark."""
+    """Raise `Refused` unless at least two proposals are `chosen`, all are `free`, and a group label is left.
+
+    `standing` is the number of active groups.
+    """
     require(len(set(chosen)) >= 2, TOO_FEW)
     require(set(chosen) <= set(free), NOT_LISTED)
     require(standing < len(MARKS), TOO_MANY, most=len(MARKS))
 
 
 def marks(groups: Collection[Collection[int]], on_ballot: Collection[int]) -> dict[int, str]:
-    """Proposal → the mark of its group; a group of which one or none is on the ballot excludes nobody."""
+    """Map proposal ids to group labels (A, B, …), skipping groups with fewer than two members on the ballot."""
     found: dict[int, str] = {}
     met = 0
     for group in groups:

@@ -1,4 +1,4 @@
-"""The moderator's page of exclusive groups (before the round freezes)."""
+"""The moderator's routes for exclusive groups."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/<int:year>/groups")
 @allow("ballot.group")
 def groups(place: str, year: int) -> Any:
-    """Which proposals exclude each other, and a form for one group more."""
+    """List a cycle's exclusive groups, with the form to add one."""
     return _page(place, _own(place, year), GroupForm(formdata=None), None)
 
 
@@ -51,7 +51,7 @@ def _page(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) ->
 @bp.post("/c/<place>/<int:year>/groups")
 @allow("ballot.group")
 def make_group(place: str, year: int) -> Any:
-    """At most one of those ticked can be funded."""
+    """Create an exclusive group from the ticked proposals."""
     cycle, form = _own(place, year), GroupForm()
     return handle_form(
         form,
@@ -64,7 +64,7 @@ def make_group(place: str, year: int) -> Any:
 @bp.post("/c/<place>/<int:year>/groups/<int:number>/end")
 @allow("ballot.ungroup")
 def end_group(place: str, year: int, number: int) -> Any:
-    """They do not exclude each other after all."""
+    """Dissolve an exclusive group."""
     cycle = cycles.cycle(place, year)
     with begin_write() as at:
         group_actions.end(get_actor(), cycle, group_queries.group_or_404(cycle.id, number), at)

@@ -1,6 +1,6 @@
-"""Acts of key keepers: taking a share, showing that it is on paper, giving it back; what the clock does with the key.
+"""Take, confirm and return key shares; destroy and restore the round's key; remind late trustees.
 
-Files follow the database: what an act destroys goes after its commit (`forget`), or by the clock when the power went.
+Key files are deleted after the commit (`forget`), or by the scheduler after a crash.
 """
 
 from __future__ import annotations
@@ -38,18 +38,22 @@ LATE_TAKING = N_("%(round)s到了开始投票的时间，开票钥匙还有%(mis
 LATE_RETURNING = N_("%(round)s截止后到期仍没有两份开票钥匙交回，还差%(missing)d份，暂时不能开票。")
 
 
-# -- before opening ----------------------------------------------------------------------------------------
+# Before voting opens
 
 
 def frozen(round_: Round, by: Actor, now: datetime) -> None:
-    """A round was frozen: those who can are asked to take a share."""
+    """Ask the eligible key trustees of a newly frozen round to take their shares."""
     if keeper_queries.has_keepers(round_):
         for seat, people_ in _missing(round_, "take", now).items():
             keeper_letters.ask(people_, round_, seat, "take", return_by(round_), now)
 
 
 def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
-    """A keeper's own share, to be written down; the same again until they showed that they have it on paper."""
+    """Assign the seat's key share to the trustee and return it, splitting the key on first use.
+
+    It can be shown again until confirmed. Raises `Refused` if someone else holds the seat or the trustee has seen
+    another seat's share.
+    """
     permit(by, "round.take_share", round_.place_id, round_.path)
     require(keeper_queries.has_keepers(round_), rules.NO_KEEPERS)
     require(seat in rules.SEATS and by.holds(frozenset({seat}), round_.path), rules.NOT_A_KEEPER)
@@ -93,7 +97,10 @@ def _taken(by: Actor, round_: Round, seat: str, share: Share, now: datetime) -> 
 
 
 def confirm(by: Actor, round_: Round, typed: Sequence[str], now: datetime) -> KeyShare:
-    """The keeper has it on paper: they type the words asked for. Call `forget` once this is committed."""
+    """Confirm that the trustee has written down their share, by checking the requested words they `typed`.
+
+    Call `forget` after the commit.
+    """
     permit(by, "round.take_share", round_.place_id, round_.path)
     mine = _mine(by, keeper_queries.shares(round_.id))
     require(mine.confirmed_at is None, rules.CONFIRMED)
@@ -114,7 +121,7 @@ def _mine(by: Actor, shares: Sequence[KeyShare]) -> KeyShare:
 
 
 def forget(round_: Round, seat: str) -> None:
-    """After a confirmation was committed: the share's file goes; after the third the key goes, too."""
+    """Delete a confirmed share's file after the commit; after the third confirmation, destroy the key too."""
     keeper_files.forget(round_.code, seat)
     confirmed = [share for share in keeper_queries.shares(round_.id) if share.confirmed_at]
     if rules.whole(confirmed) and round_.state == "frozen":
@@ -122,7 +129,7 @@ def forget(round_: Round, seat: str) -> None:
 
 
 def give_up(by: Actor, round_: Round, now: datetime) -> None:
-    """All three are on paper: nothing of the key is left on the server, and that is disclosed."""
+    """Destroy the server's copy of the round's key once all three shares are confirmed, and publish that."""
     permit(by, "round.run", round_.place_id, round_.path)
     split, taken = keeper_queries.split_of(round_.id), _by_seat(round_)
     require(split is not None and rules.whole([s for s in taken if s.confirmed_at]), rules.NOT_KEPT_YET)
@@ -133,11 +140,11 @@ def give_up(by: Actor, round_: Round, now: datetime) -> None:
     _disclose_keepers(round_, "round.keepers", KEPT, taken, now)
 
 
-# -- after closing -----------------------------------------------------------------------------------------
+# After closing
 
 
 def give_back(by: Actor, round_: Round, typed: str, now: datetime) -> None:
-    """A keeper types their share after closing. It waits in the key folder until a second one comes."""
+    """Verify a key share typed in after closing and store it in the key folder until a second one arrives."""
     permit(by, "round.return_share", round_.place_id, round_.path)
     require(keeper_queries.has_keepers(round_), rules.NO_KEEPERS)
     shares = keeper_queries.shares(round_.id)
@@ -158,7 +165,7 @@ def give_back(by: Actor, round_: Round, typed: str, now: datetime) -> None:
 
 
 def restore(by: Actor, round_: Round, now: datetime) -> None:
-    """Two shares are back: the key is made again, checked against the round's public half, and disclosed."""
+    """Rebuild the private key from two returned shares, check it against the round's public key, and publish that."""
     permit(by, "round.run", round_.place_id, round_.path)
     split, returned = (
         keeper_queries.split_of(round_.id),
@@ -179,7 +186,7 @@ def _by_seat(round_: Round) -> list[KeyShare]:
 def _disclose_keepers(
     round_: Round, kind: str, msgid: str, shares: Sequence[KeyShare], now: datetime
 ) -> None:
-    """Who: officials in office, named in full; each name a part of its own. Which: the share's fingerprint."""
+    """Publish a log entry with each trustee's seat, share fingerprint and full name (a separate, redactable part)."""
     names = people.names([share.person_id for share in shares])
     facts: dict[str, Any] = {
         "keepers": [
@@ -194,21 +201,21 @@ def _disclose_keepers(
     disclose_step(round_, kind, msgid, now, facts)
 
 
-# -- who is late -------------------------------------------------------------------------------------------
+# Reminders and delays
 
 
 def return_by(round_: Round, working_days: Calendar | None = None) -> datetime:
-    """Until when keepers give back; `working_days`: the calendar in force, else it is read."""
+    """Return the deadline for returning key shares. `working_days` is the calendar; it is loaded if omitted."""
     return add_working_days(round_.closes_at, rules.RETURN_DAYS, working_days or places.calendar())
 
 
 def remind_at(round_: Round) -> datetime:
-    """When who has not taken a share yet is reminded."""
+    """Return when trustees without a confirmed share are reminded: one day before opening."""
     return round_.opens_at - timedelta(days=1)
 
 
 def remind(by: Actor, round_: Round, step: str, now: datetime) -> None:
-    """Write to those whose share is not taken, or not back."""
+    """Notify the trustees who have not yet completed `step` ("take" or "return")."""
     permit(by, "round.run", round_.place_id, round_.path)
     for seat, people_ in _missing(round_, step, now).items():
         keeper_letters.ask(people_, round_, seat, step, return_by(round_), now)
@@ -216,7 +223,7 @@ def remind(by: Actor, round_: Round, step: str, now: datetime) -> None:
 
 
 def late(by: Actor, round_: Round, step: str, now: datetime) -> None:
-    """Whose share is late is disclosed, with the office that holds it."""
+    """Notify the trustees who are late with `step` ("take" or "return") and publish their seats."""
     permit(by, "round.run", round_.place_id, round_.path)
     missing = _missing(round_, step, now)
     for seat, people_ in missing.items():
@@ -229,7 +236,7 @@ def late(by: Actor, round_: Round, step: str, now: datetime) -> None:
 
 
 def _missing(round_: Round, step: str, now: datetime) -> dict[str, list[int]]:
-    """Seats whose share is not on paper, or not back, with whom to ask for it."""
+    """Map each seat that has not completed `step` to the ids of the people to remind."""
     shares = _standing(round_, now)
     found: dict[str, list[int]] = {}
     for seat in rules.SEATS:

@@ -1,4 +1,4 @@
-"""Invariant 6 on the data: a key its keepers have is not on the server; samples are drawn over every mark."""
+"""Check invariant 6: a key held by trustees is not on the server, and audit samples cover every roll mark."""
 
 from __future__ import annotations
 
@@ -20,7 +20,9 @@ SECRECY = "6 secrecy"
 
 
 def keepers() -> Iterator[Finding]:
-    """While the keepers have the key nobody else has; nothing came back before closing; nobody gave two."""
+    """Report rounds whose split key stayed on the server, was restored by one person, or had a share returned
+    early.
+    """
     splits = {split.round_id: split for split in db.session.scalars(select(KeySplit))}
     query = select(Round).where(Round.keepers.is_(True), Round.public_key.is_not(None)).order_by(Round.id)
     for round_ in db.session.scalars(query):
@@ -53,7 +55,7 @@ def keepers() -> Iterator[Finding]:
 
 
 def samples() -> Iterator[Finding]:
-    """A sample's lot holds every mark, and asked is whom it drew first."""
+    """Report audit samples not drawn over all roll marks, or whose contacted voters are not the first drawn."""
     for sample in db.session.scalars(select(MarkSample).order_by(MarkSample.id)):
         places = notices.lot_places(sample.lot_id)
         if {place.code: place.member_id for place in places} != sample_queries.fingerprints(sample.round_id):

@@ -1,6 +1,7 @@
-"""Key shares on the server: until a keeper has theirs on paper, and from giving back until the key is made again.
+"""Key share files on the server: held until a trustee confirms their share, and from its return until the key is
+rebuilt.
 
-Files 0600 in the key folder, beside the key: never in the database or its back-ups.
+They are mode 0600 in the key folder, never in the database or its backups.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ GONE = Refusal(
 
 
 def split(code: str) -> dict[str, Share]:
-    """Split the round's key; each seat's share waits in a file of its own."""
+    """Split the round's private key, write each seat's share to its own file, and return the shares by seat."""
     require(round_keys.has_private_key(code), GONE)
     shares = dict(zip(SEATS, keeper_words.split(bytes(round_keys.private(code))), strict=True))
     for seat, share in shares.items():
@@ -32,32 +33,35 @@ def split(code: str) -> dict[str, Share]:
 
 
 def waiting(code: str, seat: str) -> Share:
-    """A share that is not on paper yet; refused when its file is gone."""
+    """Read a seat's unconfirmed share. Raises `Refused` if its file is missing."""
     return _read(code, seat, WAITING)
 
 
 def forget(code: str, seat: str) -> None:
-    """The keeper has it on paper: it goes."""
+    """Shred the file of a share that its trustee has confirmed."""
     atomic_file.shred(round_keys.path(code, f"{seat}.{WAITING}"))
 
 
 def give_up(code: str) -> None:
-    """The key and whatever shares are left go from the server."""
+    """Destroy the round's private key and any remaining share files."""
     round_keys.destroy(code)
 
 
 def keep_returned(code: str, seat: str, share: Share) -> None:
-    """A keeper gave theirs back."""
+    """Write a returned share to the key folder."""
     _keep(code, seat, RETURNED, share)
 
 
 def is_back(code: str, seat: str) -> bool:
-    """Whether a share that was given back is there."""
+    """Return whether the seat's returned share is in the key folder."""
     return round_keys.path(code, f"{seat}.{RETURNED}").exists()
 
 
 def restore(code: str, seats: list[str], public_key: bytes) -> None:
-    """Make the key again from the shares of `seats`; the shares' files go. ValueError when it is not the round's."""
+    """Rebuild the round's private key from the returned shares of `seats`, then shred the share files.
+
+    Raises ValueError if it does not match `public_key`, and `Refused` if too few files remain.
+    """
     if not round_keys.has_private_key(code):
         shares = [_read(code, seat, RETURNED) for seat in seats if is_back(code, seat)]
         require(len(shares) >= keeper_words.NEEDED, GONE)

@@ -1,4 +1,4 @@
-"""Shapes of what key keepers type: two words, or a whole share."""
+"""Forms for key trustees: confirming a share and returning it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.web.forms import Form, at_most, required
 
 
 class ConfirmForm(Form):
-    """The two words asked for; their labels say which."""
+    """The two words that confirm a share; the view sets the labels to their positions."""
 
     first = StringField(_l("第一个"), validators=[required(), at_most(20)])
     second = StringField(_l("第二个"), validators=[required(), at_most(20)])
@@ -18,7 +18,7 @@ class ConfirmForm(Form):
 
 
 class ReturnForm(Form):
-    """All words of a share."""
+    """All the words of a share being returned."""
 
     words = TextAreaField(
         _l("纸上的33个词"),

@@ -1,4 +1,4 @@
-"""What the clock does for keepers: gives the key up once it is on three papers, makes it again from two, reminds."""
+"""Scheduled jobs for key trustees: destroy the key after three confirmations, restore it from two shares, remind."""
 
 from __future__ import annotations
 
@@ -20,29 +20,29 @@ UNTAKEN, UNRETURNED = "round.keepers_wait", "round.shares_wait"
 
 
 def on_paper(now: datetime) -> Iterator[Due]:
-    """Keys of which all three shares are on paper."""
+    """Yield the rounds whose three key shares are confirmed but whose key is not yet given up."""
     for round_ in keeper_queries.to_give_up():
         yield Due(str(round_.id), round_.state_since)
 
 
 def give_up(due: Due, now: datetime) -> None:
-    """Give one up."""
+    """Destroy the server's copy of the due round's key."""
     actions.give_up(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
 def two_back(now: datetime) -> Iterator[Due]:
-    """Keys of which two shares are back."""
+    """Yield the rounds that have two returned key shares and no restored key yet."""
     for round_ in keeper_queries.to_restore():
         yield Due(str(round_.id), round_.state_since)
 
 
 def restore(due: Due, now: datetime) -> None:
-    """Make one again."""
+    """Rebuild the due round's key from its returned shares."""
     actions.restore(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
 def untaken(now: datetime) -> Iterator[Due]:
-    """Keepers are reminded a day before opening; at the opening minute they are late."""
+    """Yield the due reminders to take key shares: a day before opening, and a late notice at opening."""
     waiting = keeper_queries.untaken()
     done = done_keys(UNTAKEN) if waiting else frozenset()
     for round_ in waiting:
@@ -53,7 +53,7 @@ def untaken(now: datetime) -> Iterator[Due]:
 
 
 def unreturned(now: datetime) -> Iterator[Due]:
-    """They are asked at closing; some working days later they are late."""
+    """Yield the due reminders to return key shares: at closing, and a late notice at the deadline."""
     waiting = keeper_queries.unreturned()
     if not waiting:
         return
@@ -70,14 +70,14 @@ def _due(round_id: int, steps: dict[str, datetime | None], done: Set[str], now: 
 
 
 def ask_to_take(due: Due, now: datetime) -> None:
-    """Before opening."""
+    """Send the due reminder or late notice to trustees who have not confirmed their share."""
     round_, split = _round(due)
     require_due(round_.state == "frozen" and not (split and split.given_up_at))
     _ask(due, round_, "take", now)
 
 
 def ask_back(due: Due, now: datetime) -> None:
-    """After closing."""
+    """Send the due reminder or late notice to trustees who have not returned their share."""
     round_, split = _round(due)
     require_due(round_.state in keeper_queries.AFTER and round_.resolve_by == "residents")
     require_due(split and split.restored_at is None)

@@ -1,4 +1,4 @@
-"""The shares of a round's private key: who took which, that they have it on paper, that they gave it back."""
+"""Models recording who took, confirmed and returned each share of a round's private key."""
 
 from datetime import datetime
 
@@ -11,7 +11,7 @@ from micro_projects.extensions import Base
 
 
 class KeySplit(Base):
-    """That a round's private key was split among its keepers, and when the server gave it up and had it again."""
+    """The split of a round's private key among its trustees, with when the server destroyed and restored the key."""
 
     __tablename__ = "key_split"
     __table_args__ = (
@@ -22,13 +22,13 @@ class KeySplit(Base):
     round_id: Mapped[int] = mapped_column(ForeignKey("round.id"), primary_key=True)
     made_at: Mapped[datetime]
     given_up_at: Mapped[datetime | None]
-    """Since when neither the key nor a share of it is on the server."""
+    """When the key and all its shares left the server."""
     restored_at: Mapped[datetime | None]
-    """When two shares made it again, after closing."""
+    """When the key was rebuilt from two shares, after closing."""
 
 
 class KeyShare(Base):
-    """One keeper's share: never the share itself, only its fingerprint."""
+    """One trustee's key share. Only its fingerprint is stored, never the share."""
 
     __tablename__ = "key_share"
     __table_args__ = (
@@ -44,14 +44,14 @@ class KeyShare(Base):
     seat: Mapped[str] = mapped_column(primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     fingerprint: Mapped[bytes]
-    """SHA-256 of its words."""
+    """SHA-256 of the share's words."""
     asked: Mapped[str]
-    """Which words the keeper types to show that they have them, as places from 1, space separated."""
+    """Positions (from 1, space-separated) of the words the trustee must type to confirm."""
     taken_at: Mapped[datetime]
     confirmed_at: Mapped[datetime | None]
     returned_at: Mapped[datetime | None]
     returned_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """Who typed it after closing: its keeper, or who holds the seat's role by then. Nobody gives two."""
+    """Who returned it: its trustee or the current holder of the seat's role. No one may return two."""
 
 
 for table in ("key_split", "key_share"):
@@ -59,7 +59,7 @@ for table in ("key_split", "key_share"):
 _STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
 add_check_trigger("key_split_frozen", "key_split", when="INSERT", sqlite_if=f"{_STATE} <> 'frozen'")
 add_check_trigger("key_share_frozen", "key_share", when="INSERT", sqlite_if=f"{_STATE} <> 'frozen'")
-# Given up only once all three have theirs on paper; had again only after the roots of closing, from two.
+# The key is given up only after three confirmations, and restored only from two returned shares.
 add_check_trigger(
     "key_split_given_up",
     "key_split",
@@ -74,7 +74,7 @@ add_check_trigger(
         "(SELECT count(*) FROM key_share WHERE round_id = NEW.round_id AND returned_at IS NOT NULL) < 2)"
     ),
 )
-# A share changes hands only until it is on its keeper's paper.
+# A share can change hands only until it is confirmed.
 add_check_trigger(
     "key_share_fixed",
     "key_share",
@@ -86,7 +86,7 @@ add_check_trigger(
         "OR (OLD.returned_at IS NOT NULL AND NEW.returned_at IS NULL)"
     ),
 )
-# No share comes back while a ballot can still be cast or before the roots stand in the log.
+# No share can be returned before closing has fixed the sealed-ballot root.
 add_check_trigger(
     "key_share_early",
     "key_share",
@@ -96,7 +96,7 @@ add_check_trigger(
         "AND (SELECT sealed_root FROM round WHERE id = NEW.round_id) IS NULL"
     ),
 )
-# A round with keepers does not open while the server could.
+# A round with trustees cannot open while the server still has its private key.
 add_check_trigger(
     "round_keepers",
     "round",

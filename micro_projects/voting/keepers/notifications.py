@@ -1,4 +1,4 @@
-"""What key keepers are asked for: to take a share, and to give it back. Never a word of one."""
+"""Notifications asking key trustees to take or return a share. They never contain any part of one."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ GIVE_BACK = N_("%(round)s投票已经截止，请您在%(until)s之前交回保�
 def ask(
     people: Sequence[int | None], round_: Round, seat: str, step: str, until: datetime, now: datetime
 ) -> None:
-    """To those who hold a seat."""
+    """Ask `people` to take (`step` "take") or return a key share; `until` is the return deadline."""
     text = (
         build_message(TAKE, round=round_.code, opens={"moment": round_.opens_at.isoformat()}, late_too=True)
         if step == "take"

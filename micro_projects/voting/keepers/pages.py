@@ -1,4 +1,4 @@
-"""What the pages of key keepers show."""
+"""View data for the key trustees' pages, panel and tasks."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.voting.rounds.models import Round
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """Who keeps the key, and what whoever looks may do."""
+    """The key page's data: the state of each seat and what the viewer may do."""
 
     title: str
     crumbs: list[tuple[str, str]]
@@ -38,14 +38,14 @@ class Page:
     return_by: datetime
     mine: KeyShare | None
     may_take: list[tuple[str, str]]
-    """Seats (code, words) that whoever looks may take now."""
+    """The seats (code, label) that the viewer may take now."""
     asked: list[int]
-    """Places of the words to type, when theirs is taken and not confirmed."""
+    """Positions of the words to type, if the viewer's share is taken but not confirmed."""
     may_return: bool
 
 
 def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
-    """Refused where the key is not split."""
+    """Build the key page's data for the viewer. Raises `Refused` (404) if the round has no key trustees."""
     require(keeper_queries.has_keepers(round_), keeper_rules.NO_KEEPERS)
     seats = keeper_queries.seats(round_, now)
     shares = [seat.share for seat in seats if seat.share]
@@ -87,14 +87,17 @@ def _may_take(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tup
 
 
 def _open_to(round_: Round, actor: Actor, free: Iterable[str]) -> list[str]:
-    """Of free seats, those whose role somebody holds; nobody is shown two shares."""
+    """Return the `free` seats that the actor may take: they hold the role and have seen no other seat's share."""
     theirs = [seat for seat in free if actor.holds(frozenset({seat}), round_.path)]
     seen = keeper_queries.seen_by(round_.id, actor.id) if theirs else set()
     return [seat for seat in theirs if seen <= {seat}]
 
 
 def _back(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
-    """Those given back; of two, without one that the key folder lost while it waited: the third then stands in."""
+    """Return the returned shares.
+
+    If there are two and one's file was lost, omit it, so that the third trustee is asked.
+    """
     back = [share for share in shares if share.returned_at]
     if len(back) != keeper_words.NEEDED:
         return back
@@ -113,7 +116,10 @@ def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> b
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """For a keeper: take, check, give back. At most three statements, and two for a round not yet open."""
+    """Return a trustee's tasks: take, confirm or return a share.
+
+    At most three queries, plus two per unopened round.
+    """
     if not actor.roles & keeper_rules.ROLES:
         return []
     waiting = keeper_queries.for_desk(actor)
@@ -122,7 +128,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def of_former(actor: Actor, round_: Round) -> list[DeskItem]:
-    """For whoever has a share of a closed round, and no role by which `desk` asks them."""
+    """Return the task to give back a key share, for a former trustee who no longer has a role that `desk` covers."""
     item = (
         None
         if actor.roles & keeper_rules.ROLES
@@ -149,7 +155,7 @@ def _item(actor: Actor, round_: Round, shares: list[KeyShare]) -> DeskItem | Non
 
 @dataclass(frozen=True, slots=True)
 class Words:
-    """A share to be written down: each word with its place and its number."""
+    """A key share to be written down: each word with its position and word-list number."""
 
     title: str
     crumbs: list[tuple[str, str]]
@@ -159,7 +165,7 @@ class Words:
 
 
 def words(round_: Round, seat: str, share: keeper_words.Share) -> Words:
-    """In order."""
+    """Build the data for the page that shows a seat's key share."""
     return Words(
         title=pages.title_of(round_),
         crumbs=pages.breadcrumbs(round_),
@@ -170,13 +176,13 @@ def words(round_: Round, seat: str, share: keeper_words.Share) -> Words:
 
 
 def numbered(share: keeper_words.Share) -> list[tuple[int, str, int]]:
-    """Place from 1, word, the word's number from 1."""
+    """Return (position, word, word-list number) for each word of a share, both counted from 1."""
     spelled = keeper_words.words(share)
     return [(at, word, n + 1) for at, (word, n) in enumerate(zip(spelled, share, strict=True), start=1)]
 
 
 def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
-    """On the round's page: where the key is."""
+    """Render the round page's panel on the key's status, or return None if it does not apply."""
     if not keeper_queries.has_keepers(round_) or round_.state in ("counted", "adopted", "void"):
         return None
     if round_.resolve_by == "council":

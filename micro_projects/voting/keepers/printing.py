@@ -1,4 +1,4 @@
-"""A key share on paper, to be locked away until closing."""
+"""The printable key share, to be locked away until closing."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ WHEN_LOST = N_("这一份丢了，还有另外两份可以开票；三份里丢�
 
 
 def sheet(round_: Round, seat: str, share: Share, now: datetime) -> Document:
-    """One page: what it is, the words in three columns, what to do with them."""
+    """Build the one-page document of a key share: its words in three columns, with instructions."""
     listed = keeper_pages.numbered(share)
     down = -(-len(listed) // ACROSS)
     rows = [[cell for part in listed[row::down] for cell in _cell(part)] for row in range(down)]

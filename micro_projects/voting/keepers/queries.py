@@ -1,4 +1,4 @@
-"""Reading who keeps a round's key, and which rounds wait for keepers."""
+"""Queries for key trustees and the rounds that are waiting for them."""
 
 from __future__ import annotations
 
@@ -23,22 +23,24 @@ from micro_projects.voting.rounds.queries import select_to_vote
 
 
 def has_keepers(round_: Round) -> bool:
-    """Whether the round's key is split: residents cast ballots, and the pack asked for keepers."""
+    """Return whether the round uses key trustees: residents vote and the cycle rules require them."""
     return round_.keepers and round_.public_key is not None
 
 
 def split_of(round_id: int) -> KeySplit | None:
-    """The round's split, once the first keeper asked for a share."""
+    """Return the round's key split, or None until the first trustee has taken a share."""
     return db.session.get(KeySplit, round_id)
 
 
 def shares(round_id: int) -> Sequence[KeyShare]:
-    """Those taken."""
+    """Return the round's key shares that have been taken."""
     return db.session.scalars(select(KeyShare).where(KeyShare.round_id == round_id)).all()
 
 
 def standing(round_: Round, taken: Sequence[KeyShare], now: datetime) -> list[KeyShare]:
-    """Without those whose keeper left office before confirming: such a seat is free again."""
+    """Return the `taken` shares, omitting unconfirmed ones whose trustee has left the role; those seats are free
+    again.
+    """
     if round_.state != "frozen" or all(share.confirmed_at for share in taken):
         return list(taken)
     return _in_office(taken, people.holders(round_.path, now, tuple(SEATS)))
@@ -50,7 +52,7 @@ def _in_office(taken: Sequence[KeyShare], holders: Sequence[people.Holder]) -> l
 
 
 def seen_by(round_id: int, person_id: int) -> set[str]:
-    """The seats whose share somebody was shown, also where it has gone to another since."""
+    """Return the seats whose key share this person has been shown, even if since reassigned."""
     query = select(JournalEntry.facts).where(
         JournalEntry.subject_id == round_id,
         JournalEntry.act == "round.take_share",
@@ -60,17 +62,17 @@ def seen_by(round_id: int, person_id: int) -> set[str]:
 
 
 class Seat(NamedTuple):
-    """One of the three, with its keeper's share and name once taken."""
+    """One of the three trustee seats, with its share and trustee's name once taken."""
 
     seat: str
     share: KeyShare | None
     name: str
     holders: tuple[str, ...]
-    """Who could take it now, while nobody has."""
+    """The names of those who could take the seat while it is free."""
 
 
 def seats(round_: Round, now: datetime) -> list[Seat]:
-    """All three, in their order; two statements."""
+    """Return the round's three trustee seats in order. Two queries."""
     query = select(KeyShare, Person.public_name).join(Person, Person.id == KeyShare.person_id)
     taken = {row[0].seat: (row[0], row[1]) for row in db.session.execute(query.filter_by(round_id=round_.id))}
     able: dict[str, list[str]] = {}
@@ -87,18 +89,21 @@ def seats(round_: Round, now: datetime) -> list[Seat]:
 
 
 def able(round_: Round, seat: str, now: datetime) -> list[int]:
-    """Persons who hold a seat's role in the community or above it."""
+    """Return the ids of the people who hold a seat's role in the round's community or above it."""
     return [holder.person_id for holder in people.holders(round_.path, now, (seat,))]
 
 
 def may_open(round_: Round) -> bool:
-    """Whether nothing of the key is left on the server, where it is split."""
+    """Return whether the key allows voting to open: the round has no trustees, or the server has given up the key."""
     split = split_of(round_.id) if has_keepers(round_) else None
     return not has_keepers(round_) or (split is not None and split.given_up_at is not None)
 
 
 def late_days(round_: Round, now: datetime | None = None) -> int:
-    """By how many days, rounded up, the round opens late because its keepers were late; `now`: or still are."""
+    """Return the days, rounded up, by which late trustees delayed opening.
+
+    With `now`, an ongoing delay counts too.
+    """
     if not has_keepers(round_):
         return 0
     split = split_of(round_.id)
@@ -109,7 +114,7 @@ def late_days(round_: Round, now: datetime | None = None) -> int:
 
 
 def get_closing_time(round_: Round, now: datetime) -> datetime:
-    """When the round closes; while it waits for late keepers, when it does at the earliest."""
+    """Return the round's closing time or, while late trustees delay its opening, the earliest possible one."""
     late = round_.state == "frozen" and now > round_.opens_at
     return round_.closes_at + timedelta(days=late_days(round_, now) if late else 0)
 
@@ -119,7 +124,7 @@ def _kept(*states: str) -> list[ColumnElement[bool]]:
 
 
 def to_give_up() -> Sequence[Round]:
-    """Frozen rounds whose three shares are all on paper, while the server still counts as having the key."""
+    """Return the frozen rounds with three confirmed shares whose key is not yet recorded as given up."""
     confirmed = (
         select(func.count())
         .where(KeyShare.round_id == Round.id, KeyShare.confirmed_at.is_not(None))
@@ -132,7 +137,7 @@ def to_give_up() -> Sequence[Round]:
 
 
 def to_restore() -> Sequence[Round]:
-    """Closed rounds of which two shares were given back."""
+    """Return the closed rounds with at least two returned shares whose key is not yet restored."""
     returned = (
         select(func.count())
         .where(KeyShare.round_id == Round.id, KeyShare.returned_at.is_not(None))
@@ -145,18 +150,18 @@ def to_restore() -> Sequence[Round]:
 
 
 AFTER = ("closed", "entering", "reconciled")
-"""States in which shares are given back."""
+"""Round states in which shares can be returned."""
 
 
 def untaken() -> Sequence[Round]:
-    """Frozen rounds whose key the server still has."""
+    """Return the frozen rounds with trustees whose key the server has not yet given up."""
     given_up = select(KeySplit.round_id).where(KeySplit.given_up_at.is_not(None))
     query = select(Round).where(*_kept("frozen"), Round.id.not_in(given_up))
     return db.session.scalars(query.order_by(Round.id)).all()
 
 
 def unreturned() -> Sequence[Round]:
-    """Closed rounds still to be opened whose key is still only on paper."""
+    """Return the closed rounds that await decryption and whose key is not yet restored."""
     query = select(Round).join(KeySplit, KeySplit.round_id == Round.id)
     query = query.where(
         KeySplit.restored_at.is_(None), Round.resolve_by == "residents", Round.opened_at.is_(None)
@@ -165,7 +170,10 @@ def unreturned() -> Sequence[Round]:
 
 
 def for_desk(actor: Actor) -> list[tuple[Round, list[KeyShare]]]:
-    """Rounds that wait for keepers in places where `actor` keeps a seat, or whose share they took; one statement."""
+    """Return the undecrypted rounds, with their shares, in which `actor` holds a trustee role or a share.
+
+    One query.
+    """
     query = (
         select(Round, KeyShare)
         .join(SubjectRow, SubjectRow.id == Round.id)
@@ -185,7 +193,10 @@ def for_desk(actor: Actor) -> list[tuple[Round, list[KeyShare]]]:
 
 
 def to_vote_or_kept(actor: Actor, now: datetime) -> Sequence[Round]:
-    """Open rounds in which somebody has not voted, and closed ones whose share is still with them: one statement."""
+    """Return open rounds in which `actor` has yet to vote and closed ones whose key share they still hold.
+
+    One query.
+    """
     return db.session.scalars(*_to_vote_or_kept([one.entry_id for one in actor.rolls], actor.id, now)).all()
 
 

@@ -1,4 +1,4 @@
-"""Who keeps a round's key, and when they take and give back (5-voting: Secrecy): pure."""
+"""Pure rules for key trustees: the seats, deadlines and errors."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.voting.keepers.words import LENGTH, NEEDED, SHARES
 
 SEATS = {"moderator": N_("议事会召集人"), "affairs": N_("居务监督委员会"), "auditor": N_("审计员")}
-"""Whose share is which: a role held in the community or above it. In the order of the shares."""
+"""The trustee seats in share order: a role held in the community or above it → its label."""
 ROLES = frozenset(SEATS)
 ASKED = 2
-"""How many words a keeper types to show that they have them on paper."""
+"""How many words a trustee types to confirm a share."""
 RETURN_DAYS = 3
-"""Working days after closing within which keepers give their shares back."""
+"""Working days after closing allowed for returning shares."""
 STEPS = {"take": N_("领取钥匙份额"), "return": N_("交回钥匙份额")}
-"""What may be late."""
+"""Labels of the steps for which a trustee can be late."""
 
 NO_KEEPERS = Refusal(
     "no_keepers", N_("这一轮没有把开票钥匙分给三个人保管。"), N_("请看这一轮投票的页面。"), 404
@@ -81,20 +81,20 @@ NOT_TWO_YET = Refusal(
 
 
 def asked(chance: random.Random) -> tuple[int, ...]:
-    """Which words a keeper is asked for, as places from 1."""
+    """Pick at random the positions (from 1) of the words a trustee must type to confirm a share."""
     return tuple(sorted(chance.sample(range(1, LENGTH + 1), ASKED)))
 
 
 def number_of(seat: str) -> int:
-    """Which of the three shares is whose."""
+    """Return the index of the seat's share, from 0."""
     return list(SEATS).index(seat)
 
 
 def whole(confirmed: Collection[object]) -> bool:
-    """Whether every share is on somebody's paper, so that the server keeps none."""
+    """Return whether all three shares are confirmed, so that the server can give up the key."""
     return len(confirmed) == SHARES
 
 
 def enough(returned: Collection[object]) -> bool:
-    """Whether the key can be made again."""
+    """Return whether enough shares were returned to rebuild the key."""
     return len(returned) >= NEEDED

@@ -1,4 +1,4 @@
-"""Pages of key keepers. A share is in the answer to a POST, never in an address, and no cache keeps it."""
+"""Routes for key trustees. A share appears only in an uncached response to a POST, never in a URL."""
 
 from __future__ import annotations
 
@@ -31,14 +31,14 @@ bp.add_app_template_global(secrecy.describe_secrecy)
 @bp.get(secrecy.PATH)
 @allow("round.read")
 def ballot_secrecy() -> str:
-    """Who can learn what a voter chose, with and without key keepers."""
+    """Show the page explaining who could learn a voter's choices, with and without key trustees."""
     return render_template("voting/secrecy.html")
 
 
 @bp.get("/rounds/<code>/key")
 @allow("round.read")
 def key(code: str) -> Any:
-    """Who keeps the key, what was taken and given back, and what a keeper does now."""
+    """Show the round's key trustees, the state of their shares, and the viewer's next step."""
     return _page(queries.round_or_404(code), None)
 
 
@@ -64,7 +64,7 @@ def _page(round_: Round, refused: Refused | None, **forms: Any) -> Any:
 @bp.post("/rounds/<code>/key/<seat>")
 @allow("round.take_share")
 def take(code: str, seat: str) -> Any:
-    """The words of one's share, in the answer."""
+    """Take the seat's key share and show its words."""
     round_, by = queries.round_or_404(code), get_actor()
     try:
         with begin_write() as at:
@@ -80,7 +80,7 @@ def take(code: str, seat: str) -> Any:
 @bp.post("/rounds/<code>/key/<seat>/sheet")
 @allow("round.take_share")
 def sheet(code: str, seat: str) -> Any:
-    """The same on paper."""
+    """Take the seat's key share and return it as a printable PDF."""
     round_, by = queries.round_or_404(code), get_actor()
     with begin_write() as at:
         share = keeper_actions.take(by, round_, seat, at)
@@ -92,7 +92,7 @@ def sheet(code: str, seat: str) -> Any:
 @bp.post("/rounds/<code>/key/confirm")
 @allow("round.take_share")
 def confirm(code: str) -> Any:
-    """Two words show that it is on paper."""
+    """Confirm with two typed words that a key share is written down, then delete it from the server."""
     round_, form, by = queries.round_or_404(code), ConfirmForm(), get_actor()
 
     def confirmed(seat: str) -> str:
@@ -111,7 +111,7 @@ def confirm(code: str) -> Any:
 @bp.post("/rounds/<code>/key/return")
 @allow("round.return_share")
 def give_back(code: str) -> Any:
-    """After closing."""
+    """Return a key share after closing by typing its words."""
     round_, form, by = queries.round_or_404(code), ReturnForm(), get_actor()
     return handle_form(
         form,

@@ -1,7 +1,7 @@
-"""A key share as words on paper (SLIP-39): split in three, two of which make the key again; read as it is typed. Pure.
+"""Split a key into SLIP-39 word shares (two of three restore it) and parse typed shares. Pure.
 
-The words are English. Each also has its number, 1 to 1024, so that nobody has to spell in a language they do not
-write: a share may be typed as words, as their first four letters, as numbers, or mixed.
+The words are English, so each also has a number from 1 to 1024 for people who do not write English. A share may be
+typed as words, four-letter prefixes, numbers or a mix.
 """
 
 from __future__ import annotations
@@ -18,14 +18,14 @@ from shamir_mnemonic.wordlist import WORD_INDEX_MAP, WORDLIST
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 LENGTH = 33
-"""Words of a share of 256 bits."""
+"""The number of words in a share of a 256-bit key."""
 NEEDED, SHARES = 2, 3
 _PREFIX = 4
-"""Letters that tell every word of the list from all others."""
+"""The prefix length that identifies a word in the list."""
 _BY_PREFIX = {word[:_PREFIX]: n for n, word in enumerate(WORDLIST)}
 _SYMBOL_BITS = 10
 Share = tuple[int, ...]
-"""Numbers of its words in order, from 0."""
+"""A share as word-list indexes, from 0."""
 
 NOT_A_WORD = Refusal(
     "not_a_share_word",
@@ -54,13 +54,13 @@ SOME_WRONG = Refusal(
 
 
 def split(secret: bytes) -> list[Share]:
-    """Three shares of a secret, any two of which make it again; one alone says nothing of it."""
+    """Split a secret into three shares. Any two restore it; one alone reveals nothing."""
     (group,) = generate_mnemonics(1, [(NEEDED, SHARES)], secret, iteration_exponent=0)
     return [tuple(WORD_INDEX_MAP[word] for word in text.split()) for text in group]
 
 
 def combine(shares: Sequence[Share]) -> bytes:
-    """The secret of two shares; ValueError when they do not belong together."""
+    """Restore the secret from two shares. Raises ValueError if they do not belong together."""
     try:
         return bytes(combine_mnemonics([" ".join(words(share)) for share in shares]))
     except MnemonicError as wrong:
@@ -68,17 +68,17 @@ def combine(shares: Sequence[Share]) -> bytes:
 
 
 def words(share: Share) -> list[str]:
-    """Its words in order."""
+    """Return a share's words in order."""
     return [WORDLIST[n] for n in share]
 
 
 def fingerprint(share: Share) -> bytes:
-    """SHA-256 of the share's words: 256 secret bits leave nothing to guess."""
+    """Return the SHA-256 of a share's words. With 256 secret bits, the share cannot be guessed from it."""
     return hashlib.sha256(" ".join(words(share)).encode()).digest()
 
 
 def read(typed: str) -> Share:
-    """The share that was typed; refused with the word that is wrong, where one can be told."""
+    """Parse a typed share and verify its checksum. Raises `Refused`, naming the wrong word if it can be located."""
     pieces = [piece for piece in re.split(r"[\s,.;，。；、]+", typed) if piece]
     share = tuple(read_word(piece, at) for at, piece in enumerate(pieces, start=1))
     require(len(share) == LENGTH, TOO_FEW_WORDS, length=LENGTH, typed=len(share))
@@ -90,7 +90,10 @@ def read(typed: str) -> Share:
 
 
 def read_word(typed: str, at: int) -> int:
-    """The number of a word typed as itself, its first letters, or its number (from 1); `at`: its place, for people."""
+    """Return the list index of a word typed in full, as a prefix or as its number (from 1).
+
+    Raises `Refused`, naming position `at`, if it is not in the list.
+    """
     plain = normalize("NFKC", typed).strip().lower()
     if plain.isascii() and plain.isdigit() and 1 <= int(plain[:5]) <= len(WORDLIST):
         return int(plain) - 1
@@ -102,12 +105,11 @@ def read_word(typed: str, at: int) -> int:
     return number
 
 
-# -- which word is wrong ----------------------------------------------------------------------------------
-# The checksum is linear over bits, so what one wrong word adds to it can be looked for place by place.
+# Locating a wrong word. The checksum is linear over bits, so each position can be tested for a single error.
 
 
 def _syndrome(share: Share) -> int:
-    """0 for a share whose checksum fits; else what is wrong adds up to this."""
+    """Return the XOR of the share's computed and stored checksums; 0 if it is valid."""
     data, kept = share[:-CHECKSUM_LENGTH_WORDS], share[-CHECKSUM_LENGTH_WORDS:]
     made: list[int] = rs1024.create_checksum(data, CUSTOMIZATION_STRING_EXTENDABLE)
     return _joined(made) ^ _joined(kept)
@@ -121,7 +123,7 @@ def _joined(symbols: Sequence[int]) -> int:
 
 
 def _may_be(rest: int, at: int) -> bool:
-    """Whether one wrong word at this place explains the whole difference."""
+    """Return whether a single wrong word at index `at` could produce the checksum difference `rest`."""
     none = _syndrome((0,) * LENGTH)
     basis: list[int] = []
     for bit in range(_SYMBOL_BITS):

@@ -1,1 +1,4 @@
-"""Opening the ballots and counting them (P11)."""
+"""Decrypting (*opening*) a closed round's ballots and counting them (P11); also importing published rounds.
+
+Start with `actions.py`. The counting rules themselves are in `voting.counting`.
+"""

@@ -1,4 +1,4 @@
-"""Opening the ballots after closing, counting them, and destroying the key (P11, invariants 5 and 6)."""
+"""Decrypt the ballots after closing, count them, and destroy the key (P11, invariants 5 and 6)."""
 
 from __future__ import annotations
 
@@ -52,26 +52,29 @@ from micro_projects.web.access import permit
 COUNTED = N_("%(round)s计票完成：%(ballots)d张选票，%(winners)d个项目入选，共%(spent)s，等待议事会确认。")
 TIE = N_("%(round)s有项目得票和费用都相同，先后由公开抽签决定；签号与项目的对应已公布。")
 AT_ONCE = 2000
-"""Sealed ballots that one act deletes: each is written over on the disk."""
+"""Sealed ballots deleted per transaction; each is overwritten on disk."""
 COUNTED_AT_ONCE = 200
-"""Ballots that are counted again by a greedy rule in the act that draws a lot between equals."""
+"""The most ballots that a greedy rule recounts within the tie-breaking draw's own transaction."""
 
 Record = tuple[str, str]
-"""A random id, and what a ballot says."""
+"""A cast-vote record: a random id and the serialised ballot."""
 
 
 @dataclass(frozen=True, slots=True)
 class Opened:
-    """All ballots of a closed round, ready to be kept."""
+    """A closed round's decrypted and paper ballots, ready to be stored as cast-vote records."""
 
     sealed: int
-    """How many of them were sealed; the others are paper."""
+    """How many were sealed ballots; the rest are paper."""
     invalid: int
     records: Sequence[Record] = field(repr=False)
 
 
 def opened(round_: Round) -> list[Content]:
-    """Every sealed ballot, opened. From reconciling on the sealed rows stay as they are, so no lock is needed."""
+    """Decrypt and return the round's sealed ballots.
+
+    They are immutable after reconciliation, so no lock is needed.
+    """
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
     key = round_keys.private(round_.code)
     return [
@@ -81,7 +84,9 @@ def opened(round_: Round) -> list[Content]:
 
 
 def ready(round_: Round, sealed: Sequence[Content] | None = None) -> Opened:
-    """All that `opened` found, with what was typed in from paper, in the order in which it is kept."""
+    """Combine the decrypted ballots (`sealed`, else decrypted here) and the paper ballots into shuffled cast-vote
+    records.
+    """
     rows = list(opened(round_) if sealed is None else sealed)
     count, invalid = len(rows), round_.invalid
     if "paper" in round_.channels.split():
@@ -91,10 +96,11 @@ def ready(round_: Round, sealed: Sequence[Content] | None = None) -> Opened:
 
 
 def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Content] | None = None) -> None:
-    """Keep what every ballot says: random order, random ids, the sealed gone.
+    """Store the round's ballots as cast-vote records with random ids and order, and delete the sealed ballots.
 
-    `rows`: as `ready`, or `opened`, found them before the act. Where the sealed are many, the clock goes on with
-    `drop_some` and `finish_opening`: the round is not opened until the last of them is gone.
+    `rows` is the result of `ready` or `opened`, computed before the transaction. If there are more than `AT_ONCE`
+    sealed ballots, the scheduler continues with `drop_some` and `finish_opening`; the round counts as opened only
+    when the last is gone.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
@@ -108,7 +114,10 @@ def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Cont
 
 
 def drop_some(round_: Round) -> bool:
-    """Some sealed ballots that nobody needs any more; whether there were more than one act takes."""
+    """Delete one batch of sealed ballots that are no longer needed.
+
+    Returns False, deleting nothing, if they are still needed or at most `AT_ONCE` remain.
+    """
     unneeded = round_.ballots is not None or round_.state == "void" or round_.resolve_by == "council"
     here = SealedBallot.round_id == round_.id
     query = select(SealedBallot.entry_id).where(here).order_by(SealedBallot.entry_id)
@@ -119,7 +128,7 @@ def drop_some(round_: Round) -> bool:
 
 
 def finish_opening(by: Actor, round_: Round, now: datetime) -> None:
-    """Its records are all kept: the last sealed ballots go, and it is opened."""
+    """Delete the last sealed ballots and mark the round as opened, once all its records are stored."""
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.ballots is not None and round_.opened_at is None, rules.NOT_COUNTED)
     round_.opened_at = now
@@ -127,7 +136,7 @@ def finish_opening(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def records(ballots: Iterable[Content]) -> Sequence[Record]:
-    """Cast-vote records in the order of random ids, so that nothing tells in which they came."""
+    """Shuffle ballots into cast-vote records with sorted random ids, so that nothing reveals the casting order."""
     shuffled = list(ballots)
     random.SystemRandom().shuffle(shuffled)
     ids = sorted(secrets.token_hex(8) for _ in shuffled)
@@ -135,7 +144,7 @@ def records(ballots: Iterable[Content]) -> Sequence[Record]:
 
 
 def keep_records(round_: Round, ballots: Iterable[Content]) -> None:
-    """Write ballots as cast-vote records."""
+    """Store ballots as the round's cast-vote records, with random ids and order."""
     _put(round_.id, records(ballots))
 
 
@@ -146,7 +155,7 @@ def _put(round_id: int, made: Sequence[Record]) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """A count of the stored records with its explanations, the same counted plainly, and of which opening it is."""
+    """A precomputed count with its explanations, the opening time it belongs to, and an independent vote tally."""
 
     counted: Count
     explanations: Mapping[str, Explanation]
@@ -155,7 +164,7 @@ class Found:
 
 
 def found(round_: Round) -> Found:
-    """Count and explain. Records are never changed, so no lock is needed."""
+    """Count the round's records and explain the result. Records are immutable, so no lock is needed."""
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
     assert round_.opened_at is not None
     counted, opened_at, votes = count_queries.counted(round_), round_.opened_at, recounted(round_)
@@ -165,16 +174,21 @@ def found(round_: Round) -> Found:
 
 
 def count_round(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) -> None:
-    """Count by the frozen rule; where only a lot can decide, prepare it and wait (P11).
+    """Count the round by its frozen rule and publish the result, or prepare a tie-breaking draw if one is needed
+    (P11).
 
-    `ahead`: as `found` before the act; counted again when it is of another opening or another lot.
+    `ahead` is the result of `found` from before the transaction; it is recomputed if the opening or the draw has
+    changed.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     _count(by, round_, now, ahead)
 
 
 def lot_drawn(round_: Round, by: Actor, now: datetime) -> None:
-    """The lot between equals was drawn: count again with its order. What takes longer is left to the clock."""
+    """Recount a small greedy round immediately after its tie-breaking draw.
+
+    Other rounds are left to the scheduler.
+    """
     quick = (round_.ballots or 0) <= COUNTED_AT_ONCE and round_.rule.startswith("greedy")
     if round_.state == "reconciled" and quick:
         _count(by, round_, now)
@@ -204,7 +218,8 @@ def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) 
         proposals = queries.proposals_of(round_.id)
         for wins in (True, False):
             _resolve(by, [one for one in proposals if funded[one.id] == wins], wins, round_, now)
-        if not differing(reconcile_queries.account(round_.id)):  # else once that is proven harmless
+        # Otherwise notify only once the difference is proven harmless.
+        if not differing(reconcile_queries.account(round_.id)):
             notifications.counted(proposals, round_, now)
     disclose_step(
         round_,
@@ -222,7 +237,7 @@ def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) 
 def keep_result(
     round_: Round, counted: Count, explanations: Mapping[str, Explanation]
 ) -> Sequence[RoundProject]:
-    """Write tally, allocation and one explanation per project."""
+    """Store each project's tally, allocation and explanation, and the threshold used; return the projects."""
     lines = queries.projects(round_.id)
     places_ = {code: n for n, code in enumerate(counted.order, start=1)}
     for line in lines:
@@ -246,7 +261,7 @@ def keep_result(
 
 
 def recounted(round_: Round) -> Mapping[str, int]:
-    """A plain recount of the records, by nothing but adding. They are never changed, so no lock is needed."""
+    """Count each project's votes directly from the records, without the counting package. Needs no lock."""
     plain: Counter[str] = Counter()
     for content, times in queries.contents(round_.id):
         for code in record_content.ballot(content).projects:
@@ -255,7 +270,10 @@ def recounted(round_: Round) -> Mapping[str, int]:
 
 
 def check(round_: Round, ahead: Mapping[str, int] | None = None) -> None:
-    """Published votes equal a plain recount of the records (invariant 5); a difference stops the act."""
+    """Raise RuntimeError if the stored votes differ from a direct recount (invariant 5).
+
+    `ahead` is a precomputed recount.
+    """
     plain = recounted(round_) if ahead is None else ahead
     for line in queries.result(round_.id):
         if line.tally is None or line.tally.votes != plain.get(line.project.code, 0):
@@ -263,7 +281,7 @@ def check(round_: Round, ahead: Mapping[str, int] | None = None) -> None:
 
 
 def resolve(by: Actor, proposal_id: int, funded: bool, round_: Round, now: datetime) -> None:
-    """P11: what the rule found moves the proposal; its author is told."""
+    """Mark one proposal as selected or not funded and notify its author (P11)."""
     proposal = db.session.get_one(Proposal, proposal_id)
     who = who_decides(proposal, now)
     _resolve(by, [proposal], funded, round_, now, **who)
@@ -278,7 +296,7 @@ def _resolve(
 
 
 def as_disclosed(counted: Count, *, in_points: bool = False) -> dict[str, Any]:
-    """The result for machines: per project votes, place and whether funded; its points, where those decide."""
+    """Return the machine-readable result to publish: order, votes, winners, spending and, with `in_points`, scores."""
     scores = {"scores": {code: int(score) for code, score in counted.scores.items()}} if in_points else {}
     return scores | {
         "order": list(counted.order),
@@ -289,7 +307,9 @@ def as_disclosed(counted: Count, *, in_points: bool = False) -> dict[str, Any]:
 
 
 def _prepare_lot(by: Actor, round_: Round, now: datetime) -> Lot:
-    """Prepare the lot over all projects, and disclose which code stands for which before its number is known."""
+    """Prepare the tie-breaking draw over all projects and publish their draw codes before the random number is
+    known.
+    """
     lines = queries.projects(round_.id)
     by_id = {line.id: line.code for line in lines}
     due = rules.number_due(now, places.calendar().zone)
@@ -300,9 +320,10 @@ def _prepare_lot(by: Actor, round_: Round, now: datetime) -> Lot:
 
 
 def destroy_key(by: Actor, round_: Round, now: datetime, ahead: Mapping[str, int] | None = None) -> None:
-    """After the count was verified again from what is stored, or when nothing will be opened: the key goes.
+    """Destroy the round's private key, after verifying the stored count again or when nothing will be decrypted.
 
-    With it go the last sealed ballots of a round that ended unopened. `ahead`: as `recounted` found before the act.
+    Also deletes the sealed ballots of a round that ended undecrypted. `ahead` is a precomputed result of
+    `recounted`.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     if round_.state in rules.COUNTED and round_.opened_at is not None:

@@ -1,4 +1,4 @@
-"""An explanation as it is kept (JSON, exact) and back; the round's own figures for counting. Pure."""
+"""Serialise explanations to exact JSON for storage, and parse them back. Pure."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ _FIGURES = frozenset(
         *("highest_cost", "share", "money", "price", "effective", "left", "amount", "base", "step", "dearer"),
     }
 )
-"""Fields that hold an exact figure, wherever they stand."""
+"""Names of the fields that hold an exact number, at any depth."""
 
 
 def kept(explanation: Explanation) -> str:
-    """JSON, keys sorted: whole figures as numbers, others as ``"p/q"``."""
+    """Serialise an explanation as JSON with sorted keys; fractions become ``"p/q"`` strings."""
     value = as_plain(explanation, _text)
     return json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
 
 
 def read(text: str) -> Explanation:
-    """The explanation that was kept."""
+    """Parse an explanation serialised by `kept`."""
     value = _made(json.loads(text))
     value["ties"] = tuple(Tie(**_made(tie)) for tie in value.get("ties", ()))
     if value.get("shares") is not None:
@@ -38,7 +38,7 @@ def read(text: str) -> Explanation:
 
 
 def figure(text: str) -> Number:
-    """A kept exact figure: ``"12"`` or ``"25/2"``."""
+    """Parse a stored exact number such as ``"12"`` or ``"25/2"``."""
     value = Fraction(text)
     return value.numerator if value.denominator == 1 else value
 
@@ -48,7 +48,7 @@ def _text(value: Number) -> int | str:
 
 
 def _made(value: dict[str, Any]) -> dict[str, Any]:
-    """Lists are tuples again, and figures exact."""
+    """Convert a parsed JSON object's lists back to tuples and its fraction strings to exact numbers."""
     found: dict[str, Any] = {}
     for name, item in value.items():
         if name in _FIGURES and isinstance(item, str):

@@ -1,4 +1,4 @@
-"""Bringing in a closed real round from a published file: its ballots, its official marks, our recount."""
+"""Import a finished round from a published file: its ballots, its official winners and this system's recount."""
 
 from __future__ import annotations
 
@@ -45,7 +45,10 @@ _MOST_CENTS = 10**14
 
 
 def read(path: str | Path) -> FileCount:
-    """Read and count a file: slow for a large one, so better before the act."""
+    """Read and count a round file; raises `Refused` if it is unreadable.
+
+    Slow for large files: call outside a transaction.
+    """
     try:
         source = Path(path).read_bytes()
     except OSError:
@@ -56,7 +59,7 @@ def read(path: str | Path) -> FileCount:
 
 @dataclass(frozen=True, slots=True)
 class Ahead:
-    """The file's round as ours will count it, in hundredths, and why each project was funded or not."""
+    """An imported round's count, in hundredths of its currency, with each project's explanation."""
 
     counted: Count
     explanations: Mapping[str, Explanation]
@@ -64,7 +67,10 @@ class Ahead:
 
 @renamed(tell="report")
 def ahead(counted: FileCount, report: Report = lambda done, of: None) -> Ahead:
-    """What can be found out before the act; `report` hears how many projects are explained, and of how many."""
+    """Recount and explain the file's round as it will be stored, before any transaction.
+
+    `report` receives (done, total).
+    """
     rows, rule = _in_order(counted), counted.count.rule
     for row in rows:
         require(
@@ -94,7 +100,7 @@ def ahead(counted: FileCount, report: Report = lambda done, of: None) -> Ahead:
 
 
 def begin(place: Place, counted: FileCount, now: datetime) -> Round:
-    """The round and its list; nobody sees it before it is counted."""
+    """Create the imported round and its projects. It stays hidden until `show` is called."""
     round_ = _round(place, counted, now)
     db.session.add(round_)
     db.session.flush()
@@ -103,7 +109,7 @@ def begin(place: Place, counted: FileCount, now: datetime) -> Round:
 
 
 def show(by: Actor, round_: Round, counted: FileCount, now: datetime) -> None:
-    """Everything is stored: it is a counted round from now on."""
+    """Mark a fully stored imported round as counted, making it visible, and publish the import."""
     permit(by, "round.import", round_.place_id, round_.path)
     journal.apply_transition(round_, MACHINE, "bring_in", by=by, at=now, digest=counted.file.digest)
     disclose_step(
@@ -120,7 +126,7 @@ def show(by: Actor, round_: Round, counted: FileCount, now: datetime) -> None:
 
 
 def _round(place: Place, counted: FileCount, now: datetime) -> Round:
-    """The row of an imported round: what the file says, the file's fingerprint as its identity."""
+    """Build the `Round` row for an imported file, with the file's digest as its frozen hash."""
     number = queries.next_number(place.id, None)
     subject = journal.new_subject("round", f"{place.code}-I{number}", place.id, place.path)
     meta = dict(counted.file.meta)
@@ -170,7 +176,7 @@ def _round(place: Place, counted: FileCount, now: datetime) -> Round:
 
 
 def _form(counted: FileCount) -> str:
-    """Budgeted approval is known by its limit: the whole budget, and no other number of choices."""
+    """Return the file's ballot form: ``budgeted`` if approval ballots are limited only by the whole budget."""
     file = counted.file
     limit = file.meta.get("max_sum_cost", "")
     same = re.fullmatch(r"\d{1,15}(\.\d{1,2})?", limit) and Fraction(limit) == file.budget
@@ -178,7 +184,11 @@ def _form(counted: FileCount) -> str:
 
 
 def _basis_points(rule: Rule) -> int:
-    """The allowance; refused where a round of ours could not say it, or its shares are rounded otherwise."""
+    """Return the rule's overshoot allowance in basis points.
+
+    Raises `Refused` if it is not a whole number of them, or if Add1 rounds the per-voter budget differently from
+    this system.
+    """
     points = rule.overshoot * 10_000
     require(points.denominator == 1, rules.NOT_OUR_TERMS, what="overshoot")
     ours = not rule.name.startswith("mes_add1") or rule.whole == 1
@@ -195,13 +205,15 @@ def _title(row: Published) -> str:
 
 
 def _tie_rule(counted: FileCount) -> TieRule:
-    """As in the file; what a lot decided there is here the order of the list."""
+    """Return the file's tie-breaking rule; a random draw becomes ``file``, because `_in_order` lists projects as
+    drawn.
+    """
     rule = counted.count.standing.ties.rule
     return "file" if rule == "lot" else rule
 
 
 def _in_order(counted: FileCount) -> list[Published]:
-    """The list; of a round with a lot by cost and then by the lot, as its equals stood."""
+    """Return the file's projects in file order or, if ties were drawn at random, by cost and then draw order."""
     ties, published = counted.count.standing.ties, list(counted.file.published)
     if ties.rule == "lot":
         published.sort(key=lambda row: ties.key(row.project, row.project.cost, 0, 0))
@@ -209,7 +221,7 @@ def _in_order(counted: FileCount) -> list[Published]:
 
 
 def _groups(counted: FileCount) -> dict[str, str]:
-    """Project → its exclusive group; a list of ours has one for each."""
+    """Map each project to its exclusive group. Raises `Refused` if one is in several, which a round cannot store."""
     found = counted.count.rule.groups()
     require(all(len(groups) == 1 for groups in found.values()), rules.NOT_OUR_TERMS, what="exclusive")
     return {project: groups[0] for project, groups in found.items()}
@@ -236,7 +248,10 @@ def _list(round_: Round, counted: FileCount) -> None:
 
 
 def _money(amount: Number) -> Money:
-    """Hundredths of the file's currency."""
+    """Convert an amount to `Money`, in hundredths of the file's currency.
+
+    Raises `Refused` if it is too precise or large.
+    """
     cents = Fraction(amount) * 100
     require(cents.denominator == 1, rules.FRACTION_OF_FEN, value=decimal(amount))
     require(cents < _MOST_CENTS, rules.NOT_OUR_TERMS, what=str(amount))
@@ -252,7 +267,9 @@ def _most(meta: dict[str, str], projects: int) -> int:
 
 
 def _dates(meta: dict[str, str]) -> tuple[datetime, datetime]:
-    """From META: the first minute of the first day, 24:00 of the last; 1970 where it names none."""
+    """Return (opens, closes) from META: the start of the first day and the end of the last; 1970 if there are no
+    dates.
+    """
     first = _day(meta.get("date_begin", ""), last=False)
     last = max(first, _day(meta.get("date_end", "") or meta.get("date_begin", ""), last=True))
     return midnight(first, ZONE).astimezone(UTC), midnight(last, ZONE, 1).astimezone(UTC)

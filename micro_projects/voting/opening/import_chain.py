@@ -1,6 +1,6 @@
-"""A published round stored by many short acts: nobody sees it before the last.
+"""Import a published round in many short transactions; it stays hidden until the last.
 
-The same file brought again goes on where a process that died has stopped.
+Importing the same file again resumes an interrupted import.
 """
 
 from __future__ import annotations
@@ -28,14 +28,17 @@ from micro_projects.web.access import permit
 from micro_projects.web.transactions import begin_write
 
 LOT = 1000
-"""Ballots in one act."""
+"""Ballots stored per transaction."""
 
 
 @renamed(tell="report")
 def bring_in(
     by: Actor, place: Place, counted: FileCount, found: Ahead, report: Report = lambda done, of: None
 ) -> Round:
-    """Do what `import_actions.bring_in` does; `report` hears how many ballots are stored, and of how many."""
+    """Store a counted file as a round of `place`, in batches, and return it.
+
+    `report` receives (ballots stored, total).
+    """
     key = _begun(by, place, counted)
     missing = _missing(key, counted)
     every = counted.count.data.cast
@@ -49,7 +52,7 @@ def bring_in(
     with begin_write():
         if not _has_result(key):
             count_actions.keep_result(queries.by_id(key), found.counted, found.explanations)
-    count_actions.check(queries.by_id(key))  # records and tally are never changed: no lock is needed
+    count_actions.check(queries.by_id(key))  # Records and tallies are immutable, so no lock is needed.
     with begin_write() as now:
         round_ = queries.by_id(key)
         import_actions.show(by, round_, counted, now)
@@ -57,7 +60,7 @@ def bring_in(
 
 
 def _begun(by: Actor, place: Place, counted: FileCount) -> int:
-    """The round without its ballots; the one that the same file began before."""
+    """Return the id of this file's unfinished import, or create the round without ballots and return its id."""
     with begin_write() as now:
         permit(by, "round.import", place.id, place.path)
         there = queries.half_imported(place.id, bytes.fromhex(counted.file.digest))
@@ -65,7 +68,7 @@ def _begun(by: Actor, place: Place, counted: FileCount) -> int:
 
 
 def _missing(key: int, counted: FileCount) -> Sequence[Content]:
-    """The ballots that are not stored yet, in no order."""
+    """Return the file's ballots that are not yet stored for round `key`, shuffled."""
     query = select(CastVoteRecord.content, func.count()).where(CastVoteRecord.round_id == key)
     there: Counter[str] = Counter()
     for stored_content, count in db.session.execute(query.group_by(CastVoteRecord.content)):

@@ -1,4 +1,4 @@
-"""How far the explanations of a count are: written by the clockwork outside any act, read by the round's page."""
+"""Progress of a count's explanations, in a file written by the scheduler and read by the round's page."""
 
 from __future__ import annotations
 
@@ -14,7 +14,10 @@ from micro_projects.voting.counting.why.explain import Report
 
 @contextmanager
 def of(code: str) -> Iterator[Report]:
-    """Tell it as each project is begun, and let the clock go on meanwhile; gone when all are explained."""
+    """Yield a progress callback for round `code` that writes the progress file and lets other scheduled jobs run.
+
+    The file is removed on exit.
+    """
     file = _file(code)
 
     def report(done: int, many: int) -> None:
@@ -29,10 +32,10 @@ def of(code: str) -> Iterator[Report]:
 
 
 def read(code: str) -> tuple[int, int] | None:
-    """How many are explained, and of how many; None when nobody is at it."""
+    """Return (projects explained, total) for the round, or None if no explanation is in progress."""
     try:
         done, many = map(int, _file(code).read_text(encoding="utf-8").split())
-    except (OSError, ValueError):  # no such file, or just being written
+    except (OSError, ValueError):  # The file is missing or being written.
         return None
     return done, many
 

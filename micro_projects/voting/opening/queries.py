@@ -1,4 +1,4 @@
-"""The count of a round from what is stored: records, frozen rule, drawn lot. Anyone's recount is this."""
+"""Count a round from its stored records, frozen rule and tie-breaking draw. Recounts use the same code."""
 
 from __future__ import annotations
 
@@ -29,7 +29,9 @@ _TIES: dict[str, TieRule] = {"lot": "lot", "file": "file", "cost": "cost", "id":
 
 
 def uncounted() -> list[tuple[int, datetime]]:
-    """Opened rounds that can be counted, and since when: their opening, or the draw between equals."""
+    """Return (round id, ready since) for decrypted rounds that can be counted: since decryption or the tie-breaking
+    draw.
+    """
     tie = and_(Lot.subject_id == Round.id, Lot.subject_kind == "round", Lot.purpose == "tie")
     query = (
         select(Round.id, Round.opened_at, Lot.drawn_at)
@@ -42,17 +44,19 @@ def uncounted() -> list[tuple[int, datetime]]:
 
 
 def counted(round_: Round) -> Count:
-    """Count the round's cast-vote records."""
+    """Count the round's cast-vote records under its frozen rule."""
     data, rule, ties = what_is_counted(round_)
     return count(data, rule, replace(ties, joint=round_.state == "reconciled"))
 
 
 def could_change(round_: Round, missing: int, surplus: int) -> Verdict:
-    """Whether so many ballots more or less, whatever they say, could fund others than the count of the records."""
+    """Decide whether `missing` extra or `surplus` fewer ballots, whatever they say, could change the round's
+    winners.
+    """
     data, rule, ties = what_is_counted(round_)
     ties = replace(ties, joint=round_.state != "adopted")
     allowed = Allowed(round_.most, round_.points, round_.form == "budgeted")
-    least = partial(_frozen_least, round_)  # it moves with the number of ballots
+    least = partial(_frozen_least, round_)  # The threshold depends on the number of ballots.
     return judge(data, rule, ties, allowed, missing=missing, surplus=surplus, least=least, between=pause)
 
 
@@ -72,7 +76,9 @@ def what_is_counted(round_: Round) -> tuple[RoundData, Rule, Ties]:
 
 
 def _borda_top(round_: Round) -> int | None:
-    """k of the Borda count k, k−1, …: how many may be ranked; of an imported round what its file said, if it did."""
+    """Return the Borda score of a first preference: the ranking limit or, for an imported round, the file's value
+    if any.
+    """
     if not round_.imported or round_.form != "ranked":
         return frozen_terms.borda_top(round_.form, round_.most)
     found: int | None = json.loads(round_.frozen_json).get("borda_top")
@@ -80,7 +86,7 @@ def _borda_top(round_: Round) -> int | None:
 
 
 def rule_of(round_: Round, lines: Sequence[RoundProject], ballots: int) -> Rule:
-    """The frozen rule with its parameters."""
+    """Build the round's frozen counting rule, with the threshold for this many `ballots`."""
     groups = [(line.code, line.exclusive_group) for line in lines]
     return frozen_terms.counting_rule(
         round_.rule, _least(round_, ballots), groups, round_.overshoot, round_.add_step.fen
@@ -88,19 +94,19 @@ def rule_of(round_: Round, lines: Sequence[RoundProject], ballots: int) -> Rule:
 
 
 def _least(round_: Round, ballots: int) -> Number | None:
-    """What is written (after the count, or in an imported file), else as frozen for these many ballots."""
+    """Return the stored score threshold (after a count or import), else the frozen formula's value for `ballots`."""
     if round_.least is not None:
         return explaining.figure(round_.least)
     return _frozen_least(round_, ballots)
 
 
 def _frozen_least(round_: Round, ballots: int) -> Number | None:
-    """The threshold for so many ballots."""
+    """Compute the score threshold for this many ballots from the round's frozen terms."""
     return frozen_terms.least_of(round_.rule, round_.least_floor, round_.least_share, ballots)
 
 
 def ties_of(round_: Round, lines: Sequence[RoundProject]) -> Ties:
-    """Who comes first among equals: of a file its order; of a round lower cost, then the lot once drawn."""
+    """Return the round's tie-breaking rule, including the drawn order once the random draw has been held."""
     lot = queries.tie_lot(round_.id) if round_.tie_rule == "lot" else None
     if lot is None or lot.drawn_at is None:
         return Ties(_TIES[round_.tie_rule])
@@ -109,5 +115,5 @@ def ties_of(round_: Round, lines: Sequence[RoundProject]) -> Ties:
 
 
 def lot_places(lot_id: int) -> Sequence[LotPlace]:
-    """The population of a lot."""
+    """Return the entrants of a random draw."""
     return notices.lot_places(lot_id)

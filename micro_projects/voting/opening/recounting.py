@@ -1,6 +1,6 @@
-"""Counting a round anew from its stored records, beside what was kept at its count: for the auditor and the command.
+"""Recount a round from its stored records and compare with the stored result, for auditors and the CLI.
 
-Where too few ballots were cast to publish each record, this is how the count is checked (5-voting: Secrecy).
+This is how a count is verified when too few ballots were cast for the records to be published.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from micro_projects.voting.rounds.models import Round
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """One project: what was kept at the count, and what counting anew gives."""
+    """One project's stored result beside its recounted one (`*_again`)."""
 
     code: str
     title: str
@@ -30,7 +30,7 @@ class Row:
 
     @property
     def agrees(self) -> bool:
-        """Whether both are the same."""
+        """Whether the recount gives the same votes, score and funding."""
         return (self.votes, self.score, self.funded) == (
             self.votes_again,
             self.score_again,
@@ -40,7 +40,7 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Recount:
-    """A whole round. `ballots` as kept, `records` as found now."""
+    """A round's recount. `ballots` is the stored ballot count and `records` the number found now."""
 
     ballots: int
     records: int
@@ -48,12 +48,15 @@ class Recount:
 
     @property
     def agrees(self) -> bool:
-        """Whether nothing differs."""
+        """Whether the recount matches the stored result completely."""
         return self.ballots == self.records and all(row.agrees for row in self.rows)
 
 
 def of(round_: Round) -> Recount:
-    """Count again; refused for a round that residents' ballots did not decide, or not yet."""
+    """Recount the round and compare with its stored result.
+
+    Raises `Refused` if no residents' ballots have been counted.
+    """
     require(round_.state in rules.COUNTED and round_.ballots is not None, rules.NOT_COUNTED)
     counted, lines = count_queries.counted(round_), queries.result(round_.id)
     rows = tuple(

@@ -1,4 +1,4 @@
-"""Sheets go out and come back: handed to somebody, handed in by a voter, spoiled, or returned unused."""
+"""Track paper ballot sheets: handed out to a worker, handed in by a voter, spoiled, or returned unused."""
 
 from __future__ import annotations
 
@@ -29,7 +29,9 @@ _UNTIL_RECONCILED = ("frozen", "open", "closed", "entering")
 def hand_out(
     by: Actor, round_: Round, first: int, last: int, purpose: str, to_id: int, now: datetime
 ) -> PaperIssue:
-    """A stack of counted sheets goes to somebody of the community's workers, who answers for it."""
+    """Hand the sheets with stubs `first` to `last` to the community worker `to_id`, who is then accountable for
+    them.
+    """
     permit(by, "paper.hand_out", round_.place_id, round_.path)
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in ("frozen", "open"), paper_rules.TOO_LATE_TO_PRINT)
@@ -46,7 +48,10 @@ def hand_out(
 def write_issue(
     by: Actor, round_: Round, first: int, last: int, purpose: str, to_id: int, now: datetime
 ) -> PaperIssue:
-    """The rows of `hand_out`: the stack, and each of its stubs that nobody has yet."""
+    """Insert the hand-out and assign its stubs, without the checks of `hand_out`.
+
+    Raises `Refused` if one is unavailable.
+    """
     issue = PaperIssue(
         round_id=round_.id, first=first, last=last, purpose=purpose, to_id=to_id, by_id=by.id, at=now
     )
@@ -61,10 +66,10 @@ def write_issue(
 
 
 def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str, now: datetime) -> bool:
-    """A voter hands in a ballot: roll marked, stub used, their web ballot gone, in one act. Whether one was there.
+    """Register a voter's paper ballot: mark the roll, use stub `number` and delete any electronic ballot.
 
-    No row and no journal line holds both the voter and the stub. `press` is the form's own token: sent twice,
-    it is one hand-in.
+    Returns whether an earlier ballot was replaced. No row or audit entry links the voter to the stub. `press` is
+    the form's token, which makes a repeated submission harmless.
     """
     permit(by, "paper.hand_in", round_.place_id, round_.path)
     require("paper" in round_.channels.split(), paper_rules.NO_PAPER)
@@ -85,7 +90,10 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
 
 
 def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> None:
-    """A sheet is spoiled and kept apart; its ballot's `serial`, where typed, is never accepted after."""
+    """Record the sheet with stub `number` as spoiled.
+
+    Its `serial`, if given, is cancelled so that it cannot be entered.
+    """
     permit(by, "paper.account", round_.place_id, round_.path)
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)
@@ -99,7 +107,9 @@ def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> 
 
 
 def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) -> int:
-    """Unused sheets come back and are kept apart: those of the range that are still out. How many."""
+    """Record the outstanding sheets with stubs `first` to `last` as returned unused, and return how many there
+    were.
+    """
     permit(by, "paper.account", round_.place_id, round_.path)
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)

@@ -1,4 +1,4 @@
-"""Paper on the data: stubs and marks, serials and what was published of them, two readings of each ballot."""
+"""Integrity checks for paper ballots: stubs against roll marks, serials against the log, and double entry."""
 
 from __future__ import annotations
 
@@ -24,7 +24,9 @@ PAPER = "4 paper"
 
 
 def stubs() -> Iterator[Finding]:
-    """As many stubs were used as marks on the roll say paper; as many serials are there as stubs."""
+    """Report rounds whose used stubs differ in number from their paper roll marks, or whose stubs from their
+    serials.
+    """
     marks = _counted(RollMark.round_id, RollMark.channel == "paper")
     used = _counted(PaperStub.round_id, PaperStub.ended == "used")
     for round_id in sorted(marks.keys() | used.keys()):
@@ -38,7 +40,7 @@ def stubs() -> Iterator[Finding]:
 
 
 def fingerprints() -> Iterator[Finding]:
-    """The serials of a round are those whose fingerprint was published when its newest run was counted."""
+    """Report rounds whose serials do not match the hash published when their latest print run was counted."""
     newest = select(func.max(PaperRun.counted_at)).group_by(PaperRun.round_id)
     for run in db.session.scalars(select(PaperRun).where(PaperRun.counted_at.in_(newest))):
         known = serials_hash(run.salt or b"", paper_sheet_queries.serials(run.round_id))
@@ -52,7 +54,9 @@ def fingerprints() -> Iterator[Finding]:
 
 
 def readings() -> Iterator[Finding]:
-    """A third settled, who had not read that ballot; an opened round has as many invalid ones as were found."""
+    """Report ballots entered twice by one person or settled by one who entered them, and wrong invalid-ballot
+    counts.
+    """
     query = (
         select(PaperSettlement.round_id, PaperSettlement.serial)
         .join(
@@ -96,7 +100,10 @@ def _counted(column: Any, condition: ColumnElement[bool]) -> Counter[int]:
 
 
 def _published(round_id: int) -> set[str]:
-    """The fingerprints in the log since the last one withheld; changed ones are invariant 12's to name."""
+    """Return the serial hashes in the round's log since the last redacted entry.
+
+    Tampering is left to invariant 12.
+    """
     query = (
         select(ContentPart.body)
         .join(LogEntry, and_(LogEntry.log_id == ContentPart.log_id, LogEntry.index == ContentPart.index))

@@ -1,4 +1,4 @@
-"""The counter: a voter is found on the roll, their stub is registered, once."""
+"""Routes for the service counter: find a voter on the roll and register their paper ballot's stub."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/rounds/<code>/paper/hand-in")
 @allow("paper.hand_in")
 def paper_counter(code: str) -> Any:
-    """Who stands at the counter?"""
+    """Show the counter page for finding a voter who hands in a paper ballot."""
     return _counter(round_for(code, "paper.hand_in"), FindForm(formdata=None), None, "", None, None)
 
 
 @bp.post("/rounds/<code>/paper/hand-in")
 @allow("paper.hand_in")
 def paper_find(code: str) -> Any:
-    """Find them on the roll; what was typed stands in no address and no log."""
+    """Search the roll for the voter. Uses POST so that the search text appears in no URL or log."""
     round_, form = round_for(code, "paper.hand_in"), FindForm()
     if not form.validate():
         return _counter(round_, form, None, "", None, None), 422
@@ -47,7 +47,7 @@ def paper_find(code: str) -> Any:
 @bp.post("/rounds/<code>/paper/hand-in/voter")
 @allow("paper.hand_in")
 def paper_hand_in(code: str) -> Any:
-    """Register the stub: the roll is marked, a ballot cast otherwise is gone, in one act."""
+    """Register the voter's stub, marking the roll and deleting any electronic ballot in one transaction."""
     round_, form, find = round_for(code, "paper.hand_in"), HandInForm(), FindForm()
     chosen = request.form.get("voter", "")
 

@@ -1,4 +1,4 @@
-"""Shape of the forms for paper: numbers as they stand on the sheets; what they mean, the rules say."""
+"""Forms for paper ballots. Stub numbers and serials are taken as text and validated by the rules."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ from micro_projects.web.forms import FileOrRows, Form, at_most, pasted_rows, req
 
 
 class OrderForm(Form):
-    """How many sheets."""
+    """An order for a number of ballot sheets."""
 
     sheets = IntegerField(_l("打印张数"), [required(_l("请填写张数。"))])
     submit = SubmitField(_l("生成选票"))
 
 
 class StackForm(Form):
-    """A stack by its first and last stub, what it is for, and who answers for it."""
+    """A stack of sheets to hand out: its first and last stub, its purpose and the accountable worker."""
 
     first = StringField(
         _l("第一张的存根号"), [required()], description=_l("照存根上的数字输入，例如 0001-3。")
@@ -40,7 +40,7 @@ class StackForm(Form):
 
 
 class BackForm(Form):
-    """A stack that comes back unused."""
+    """A stack of sheets returned unused."""
 
     first_back = StringField(_l("退回的第一张"), [required()])
     last_back = StringField(_l("退回的最后一张"), [required()])
@@ -48,7 +48,7 @@ class BackForm(Form):
 
 
 class SpoiledForm(Form):
-    """One sheet that is spoiled."""
+    """A spoiled sheet: its stub and, optionally, its serial."""
 
     stub = StringField(_l("写坏的存根号"), [required()])
     serial = StringField(_l("这一张的票号"), description=_l("填了票号，这张票即使混进票箱也录不进去。"))
@@ -56,7 +56,7 @@ class SpoiledForm(Form):
 
 
 class FindForm(Form):
-    """Who stands at the counter."""
+    """Search for a voter by ID number, mobile number or household number."""
 
     who = StringField(
         _l("证件号码、手机号或者户号"), [required(), at_most(40)], description=_l("当面核对证件以后输入。")
@@ -65,7 +65,7 @@ class FindForm(Form):
 
 
 class HandInForm(Form):
-    """The stub that was cut off, and the form's own token."""
+    """The stub of a handed-in ballot, and a token that detects repeated submissions."""
 
     stub = StringField(
         _l("存根号"), [required()], description=_l("剪下存根，输入号码，或者用扫码枪扫上面的码。")
@@ -75,7 +75,7 @@ class HandInForm(Form):
 
 
 class EntryForm(Form):
-    """One ballot, as a worker reads it."""
+    """One paper ballot's serial and choices, as entered by a worker."""
 
     serial = StringField(_l("票号"), [at_most(40)])
     marks = StringField(_l("所选项目号码"), [at_most(2000)])
@@ -83,14 +83,14 @@ class EntryForm(Form):
 
 
 class SettleForm(Form):
-    """One ballot, as a third person reads it."""
+    """A third person's reading of a disputed ballot."""
 
     marks = StringField(_l("这张选票所选的项目号码"), [required(), at_most(2000)])
     submit = SubmitField(_l("裁定"))
 
 
 class FinishForm(Form):
-    """The ballots counted in the box, and why anything is late or missing."""
+    """The hand count of the ballot box, and the reason if entry was late."""
 
     in_box = IntegerField(
         _l("票箱内选票张数"),
@@ -106,7 +106,7 @@ class FinishForm(Form):
 
 
 class UploadForm(Form):
-    """A table of ballots."""
+    """An uploaded or pasted table of paper ballots."""
 
     file = FileField(_l("表格文件（CSV 或 XLSX）"), [FileOrRows(_l("请选择表格文件。"))])
     pasted = pasted_rows()
@@ -114,7 +114,7 @@ class UploadForm(Form):
 
 
 class ConfirmForm(Form):
-    """The good lines of a checked file."""
+    """Confirmation to enter the valid rows of a checked upload."""
 
     token = HiddenField()
     submit = SubmitField(_l("录入这些选票"))

@@ -1,6 +1,6 @@
-"""What a worker types for a ballot, read: ``3 7 12``, ``3*5 7*2``, or a code such as ``0`` for blank. Pure.
+"""Parse what a worker types for a paper ballot: ``3 7 12``, ``3*5 7*2``, or a code such as ``0`` for blank. Pure.
 
-The numbers are the projects' places in the frozen list, which every sheet prints, in whatever order it lists them.
+The numbers are the projects' positions in the frozen list, which every sheet prints whatever its own order.
 """
 
 from __future__ import annotations
@@ -24,14 +24,17 @@ LONGEST = 2000
 
 @dataclass(frozen=True, slots=True)
 class Marks:
-    """What a ballot says: `content` as a record keeps it, or the `reason` why it does not count."""
+    """A paper ballot as entered: its serialised `content`, or the `reason` why it is invalid."""
 
     content: str
     reason: str
 
 
 def read(typed: str, terms: Terms, by_place: Mapping[int, str]) -> Marks:
-    """`typed` by the round's terms; `by_place` gives each project's code. Refused where it is no ballot."""
+    """Parse a worker's input as a ballot under the round's `terms`. `by_place` maps project numbers to codes.
+
+    Raises `Refused` if it is neither a valid ballot nor an invalid-ballot code.
+    """
     plain = typed.translate(_PLAIN).strip()[:LONGEST]
     if plain in paper_rules.BY_KEY:
         return Marks("", paper_rules.BY_KEY[plain])
@@ -49,7 +52,7 @@ def read(typed: str, terms: Terms, by_place: Mapping[int, str]) -> Marks:
 
 
 def tokens(typed: str) -> list[str]:
-    """The choices of a ballot as they are typed, one by one."""
+    """Split a worker's input into one token per choice."""
     return _tokens(typed.translate(_PLAIN).strip()[:LONGEST])
 
 
@@ -58,7 +61,7 @@ def _tokens(plain: str) -> list[str]:
 
 
 def is_mark(token: str) -> bool:
-    """Whether one choice is written as a choice, whatever projects there are."""
+    """Return whether a token has the syntax of a choice (``3`` or ``3*5``), whether or not that project exists."""
     return _GIVEN.fullmatch(token) is not None
 
 
@@ -78,7 +81,7 @@ def _token(token: str, terms: Terms, by_place: Mapping[int, str]) -> tuple[str, 
 
 
 def shown(marks: Marks, places: Mapping[str, int]) -> str:
-    """The same as it would be typed: ``3 7 12``, ``3*5``; a reason stays for words."""
+    """Format a ballot's choices as they would be typed (``3 7 12``, ``3*5``); empty for an invalid ballot."""
     if not marks.content:
         return ""
     ballot = record_content.ballot(marks.content)
@@ -89,8 +92,9 @@ def shown(marks: Marks, places: Mapping[str, int]) -> str:
 
 
 def veiled(content: Content, receipts_given: bool) -> Content:
-    """A paper ballot as it is recorded: with a receipt nobody was given, so that no record tells its channel.
+    """Give a paper ballot a dummy receipt hash if the round has receipts, so that its record does not reveal the
+    channel.
 
-    Else the few who voted on paper, whose number is public, would be the few records without one.
+    Otherwise the few paper voters' records would be the only ones without a receipt.
     """
     return Content(content.ballot, receipts.new("").hash) if receipts_given else content

@@ -1,7 +1,7 @@
-"""Ballots on paper: print runs, stubs, serials, what was handed out, and what two workers read from each ballot.
+"""Models for paper ballots: print runs, stubs, serials, hand-outs and the two entries of each ballot.
 
-A stub and a ballot part leave the printer on one sheet; which serial stood beside which stub is kept nowhere, and no
-table says whose stub was used (docs/decisions/paper.md).
+A stub and a ballot part are printed on one sheet, but nothing records which serial went with which stub or whose
+stub was used (docs/security/ballot-secrecy.md).
 """
 
 from datetime import datetime
@@ -17,7 +17,7 @@ _VALID_OR_NOT = "(content = '') <> (reason = '')"
 
 
 class PaperRun(Base):
-    """One PDF of at most a hundred sheets (印刷批次): ordered, printed, then counted or given up."""
+    """A print run (印刷批次): one PDF of at most 100 sheets, which is ordered, printed, then counted or abandoned."""
 
     __tablename__ = "paper_run"
     __table_args__ = (
@@ -34,27 +34,28 @@ class PaperRun(Base):
     number: Mapped[int]
     first: Mapped[int]
     last: Mapped[int]
-    """Its stubs; those of a run that was given up are never used again."""
+    """Its last stub number. The numbers of an abandoned run are never reused."""
     ordered_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     ordered_at: Mapped[datetime]
     printed_at: Mapped[datetime | None]
-    """When its one PDF was made; nobody can have it twice."""
+    """When its PDF was generated, which happens only once."""
     salt: Mapped[bytes | None]
-    """Keeps `serials_hash` from being guessed; drawn when printed."""
+    """Random salt, set at printing, that prevents guessing serials from `serials_hash`."""
     counted_at: Mapped[datetime | None]
     counted_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     serials_hash: Mapped[bytes | None]
-    """Over every serial of the round as of the count, disclosed: no sheet can be slipped in later."""
+    """The published hash of all the round's serials when this run was counted, so that no sheet can be added later.
+    """
     given_up_at: Mapped[datetime | None]
 
     @property
     def sheets(self) -> int:
-        """How many it has."""
+        """The number of sheets in the run."""
         return self.last - self.first + 1
 
 
 class PaperSerial(Base):
-    """The number of a ballot part. Of which run it is, is forgotten as soon as the run was counted."""
+    """The serial number of a ballot part. Its link to a print run is erased once the run is counted."""
 
     __tablename__ = "paper_serial"
     __table_args__ = {"sqlite_with_rowid": False}
@@ -62,13 +63,13 @@ class PaperSerial(Base):
     round_id: Mapped[int] = mapped_column(ForeignKey("round.id"), primary_key=True)
     serial: Mapped[str] = mapped_column(primary_key=True)
     run_id: Mapped[int | None] = mapped_column(ForeignKey("paper_run.id"), index=True)
-    """While its run is printed and not yet counted."""
+    """Set only while the run is printed but not yet counted."""
     cancelled: Mapped[bool]
-    """Its sheet came back spoiled or unused, and somebody typed the number."""
+    """Whether its sheet was recorded as spoiled or returned, with this serial typed in."""
 
 
 class PaperIssue(Base):
-    """A stack of sheets handed to somebody who answers for it (发放)."""
+    """A stack of sheets handed out to an accountable worker (发放)."""
 
     __tablename__ = "paper_issue"
     __table_args__ = (
@@ -88,7 +89,7 @@ class PaperIssue(Base):
 
 
 class PaperStub(Base):
-    """The numbered part by which a sheet is accounted for (存根). Whose it was, no row says."""
+    """The numbered stub (存根) by which a sheet is accounted for. No row links it to a voter."""
 
     __tablename__ = "paper_stub"
     __table_args__ = (
@@ -103,13 +104,13 @@ class PaperStub(Base):
     run_id: Mapped[int] = mapped_column(ForeignKey("paper_run.id"), index=True)
     issue_id: Mapped[int | None] = mapped_column(ForeignKey("paper_issue.id"), index=True)
     ended: Mapped[str]
-    """What became of the sheet; without a time, which would tell whose it was."""
+    """What became of the sheet. No timestamp is stored, as it could identify the voter."""
     press: Mapped[str]
-    """The token of the form that used it, so that a second press is told apart from a second sheet."""
+    """The token of the form that used it, to tell a repeated submission from a second sheet."""
 
 
 class PaperPass(Base):
-    """One sitting in which a worker typed ballots in, or one file; what is in it is compared once it is finished."""
+    """An entry pass: one worker's keyboard session or uploaded file. Its entries are compared once it is finished."""
 
     __tablename__ = "paper_pass"
     __table_args__ = (
@@ -134,7 +135,7 @@ class PaperPass(Base):
 
 
 class PaperEntry(Base):
-    """What one worker read from one ballot: its content, or the reason why it says nothing that counts."""
+    """One worker's entry of one paper ballot: its content, or the reason why it is invalid."""
 
     __tablename__ = "paper_entry"
     __table_args__ = (
@@ -161,7 +162,7 @@ class PaperEntry(Base):
     pass_id: Mapped[int]
     by_id: Mapped[int]
     content: Mapped[str]
-    """As a cast-vote record keeps it (`record_content`); empty when invalid."""
+    """Serialised like a cast-vote record (`record_content`); empty if the ballot is invalid."""
     reason: Mapped[str]
     """A code of `rules.INVALID`; empty when valid."""
     at: Mapped[datetime]
@@ -169,7 +170,7 @@ class PaperEntry(Base):
 
 
 class PaperSettlement(Base):
-    """What a third person found, sheet in hand, where two workers read it differently."""
+    """A third person's ruling on a ballot that two workers entered differently."""
 
     __tablename__ = "paper_settlement"
     __table_args__ = (
@@ -187,7 +188,7 @@ class PaperSettlement(Base):
 
 
 class PaperFinish(Base):
-    """A person says that every ballot of the box is entered: from then on nothing of it changes."""
+    """The declaration that every ballot in the box has been entered. No entry can change afterwards."""
 
     __tablename__ = "paper_finish"
     __table_args__ = (CheckConstraint("in_box >= 0", name="in_box"), {"sqlite_with_rowid": False})
@@ -196,9 +197,9 @@ class PaperFinish(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     in_box: Mapped[int]
-    """Ballots counted in the box by hand, before anything was compared with it."""
+    """The hand count of the ballots in the box."""
     because: Mapped[str]
-    """Why it took longer than the round's working days; empty when it did not."""
+    """The reason for finishing after the deadline; empty if on time."""
 
 
 limit_column_statistics(
@@ -229,7 +230,8 @@ add_check_trigger(
 _RUN_OVER = (
     "(SELECT counted_at IS NOT NULL OR given_up_at IS NOT NULL FROM paper_run r WHERE r.id = NEW.run_id)"
 )
-# A serial is drawn for a run that is being printed, is never another, and goes only while its run is not counted.
+# A serial is created only for a run being printed, never changes, and can be deleted only before the run is
+# counted.
 add_check_trigger(
     "paper_serial_drawn",
     "paper_serial",
@@ -254,7 +256,7 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if=f"NEW.cancelled AND NOT OLD.cancelled AND {_ENTERED}",
 )
-# Sheets are handed out once and end once: used only while open.
+# A sheet is handed out once and ends once; it can be used only while the round is open.
 add_check_trigger(
     "paper_stub_begins", "paper_stub", when="INSERT", sqlite_if="NEW.issue_id IS NOT NULL OR NEW.ended <> ''"
 )
@@ -272,7 +274,8 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if=f"NEW.ended = 'used' AND {_STATE} <> 'open'",
 )
-# Entry: by two people who are not the same, of a sheet of this round that did not come back, before it is finished.
+# A ballot is entered by at most two different people, for a valid serial of this round, before entry is
+# finished.
 _OTHERS = (
     "(SELECT COUNT(*) FROM paper_entry e WHERE e.round_id = NEW.round_id AND e.serial = NEW.serial "
     "AND e.undone_at IS NULL)"
@@ -308,7 +311,7 @@ add_check_trigger(
     "OR NEW.reason <> OLD.reason OR NEW.at <> OLD.at OR OLD.undone_at IS NOT NULL OR NEW.undone_at IS NULL "
     f"OR {_NOT_ENTERING} OR {_PASS_OVER}",
 )
-# A third settles: where two differ, both are finished, and the third is neither.
+# A settlement needs two differing entries in finished passes, and a third person.
 _OF_BOTH = (
     "FROM paper_entry e JOIN paper_pass p ON p.id = e.pass_id WHERE e.round_id = NEW.round_id "
     "AND e.serial = NEW.serial AND e.undone_at IS NULL"

@@ -1,4 +1,4 @@
-"""What is written to a voter about paper: that a ballot was handed in for them, so that nobody can do it unnoticed."""
+"""Notify voters when a paper ballot is handed in under their name, so that impersonation is noticed."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ HANDED_IN_HOME = N_(
 
 
 def handed_in(people: Sequence[int], round_: Round, now: datetime) -> None:
-    """To the voter, or everybody of the household that has the vote, at once."""
+    """Notify the voter, or the whole household, immediately that their paper ballot was registered."""
     text = HANDED_IN_HOME if round_.unit == "household" else HANDED_IN
     send_notification(
         people, build_message(text, round=round_.code), f"/rounds/{round_.code}/recorded", now, at_once=True

@@ -1,7 +1,7 @@
-"""The numbers on a sheet of paper: both end in a check digit, so that a slip of a finger is no other sheet. Pure.
+"""Stub numbers and ballot serials, each ending in a check digit so that a typo never matches another sheet. Pure.
 
-The check digit is Damm's: it notices every wrong digit and every two neighbours exchanged.
-H. M. Damm, Totally anti-symmetric quasigroups (2004); the table is the one of the thesis for base 10.
+The Damm check digit detects every single wrong digit and every swap of adjacent digits. The table is the base-10
+one from H. M. Damm, Totally anti-symmetric quasigroups (2004).
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _FILLING = re.compile(r"[\s\-‐–—－]+")
 
 
 def check_digit(digits: str) -> str:
-    """The digit that, written behind, makes `digits` whole."""
+    """Return the Damm check digit to append to `digits`."""
     at = "0"
     for digit in digits:
         at = _TABLE[int(at)][int(digit)]
@@ -38,17 +38,17 @@ def check_digit(digits: str) -> str:
 
 
 def is_whole(digits: str) -> bool:
-    """Whether the last digit fits."""
+    """Return whether the last digit is the correct check digit."""
     return check_digit(digits) == "0"
 
 
 def stub(number: int) -> str:
-    """A stub's number as it is printed: ``0012-3``."""
+    """Format a stub number with its check digit, as printed: ``0012-3``."""
     return f"{number:04d}-{check_digit(f'{number:04d}')}"
 
 
 def stubs(numbers: Iterable[int]) -> list[str]:
-    """Stubs in order, neighbours as one range: ``0007-4``, ``0012-3 – 0019-8``."""
+    """Format stub numbers in order, merging consecutive ones into ranges: ``0007-4``, ``0012-3 – 0019-8``."""
     runs: list[list[int]] = []
     for number in sorted(numbers):
         if runs and number == runs[-1][-1] + 1:
@@ -59,12 +59,12 @@ def stubs(numbers: Iterable[int]) -> list[str]:
 
 
 def code_of(round_code: str, number: int) -> str:
-    """What the stub's square code says."""
+    """Return the content of a stub's QR code: the round code, a slash and the stub's digits."""
     return f"{round_code}/{stub(number).replace('-', '')}"
 
 
 def read_stub(typed: str, round_code: str) -> int:
-    """The number of a stub, typed or scanned; refused when a digit is wrong or the sheet is another round's."""
+    """Parse a typed or scanned stub number. Raises `Refused` if a digit is wrong or it belongs to another round."""
     plain = _FILLING.sub("", _ascii(typed))
     shown = typed.strip()[:40]
     of_round, slash, digits = _ascii(typed).strip().rpartition("/")
@@ -78,12 +78,12 @@ def read_stub(typed: str, round_code: str) -> int:
 
 
 def serial(digits: str) -> str:
-    """A ballot's serial as it is printed: ``4711 0815``."""
+    """Format a ballot serial as printed: ``4711 0815``."""
     return f"{digits[:4]} {digits[4:]}"
 
 
 def read_serial(typed: str) -> str:
-    """The eight digits of a serial as typed; refused when one is wrong."""
+    """Return the eight digits of a typed ballot serial. Raises `Refused` if the length or check digit is wrong."""
     plain = _FILLING.sub("", _ascii(typed))
     if not re.fullmatch(rf"[0-9]{{{_SERIAL}}}", plain) or not is_whole(plain):
         raise Refused(WRONG_SERIAL, typed=typed.strip()[:40])
@@ -91,7 +91,7 @@ def read_serial(typed: str) -> str:
 
 
 def draw_serials(count: int, taken: Collection[str]) -> list[str]:
-    """`count` new serials out of nine million, each equally likely, none of them in `taken`."""
+    """Return `count` distinct serials not in `taken`, drawn uniformly from nine million."""
     known, drawn = set(taken), list[str]()
     while len(drawn) < count:
         digits = str(1_000_000 + secrets.randbelow(9_000_000))
@@ -103,5 +103,5 @@ def draw_serials(count: int, taken: Collection[str]) -> list[str]:
 
 
 def _ascii(typed: str) -> str:
-    """Full-width digits of a Chinese keyboard as plain ones."""
+    """Convert full-width digits and slashes to ASCII."""
     return typed.translate(str.maketrans("０１２３４５６７８９／", "0123456789/"))

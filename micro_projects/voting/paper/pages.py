@@ -1,4 +1,4 @@
-"""What the pages of paper share: whose round it is to see, and its way back."""
+"""Helpers shared by the paper ballot pages: permission checks, rendering and the round page's panel."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.web.context import get_actor, now
 
 
 def round_for(code: str, act: str) -> Round:
-    """The round, when I may do `act` in its community and it has paper; refused otherwise."""
+    """Return the round. Raises `Refused` unless it has paper ballots and the user has permission `act` there."""
     round_ = queries.round_or_404(code)
     require(may(get_actor(), act, round_.place_id, round_.path), NOT_ALLOWED)
     require("paper" in round_.channels.split() and not round_.imported, paper_rules.NO_PAPER)
@@ -28,12 +28,12 @@ def round_for(code: str, act: str) -> Round:
 
 
 def mine(act: str, round_: Round) -> bool:
-    """Whether I may do `act` in the round's community."""
+    """Return whether the current user has permission `act` in the round's community."""
     return may(get_actor(), act, round_.place_id, round_.path)
 
 
 def page(template: str, round_: Round, **shown_: Any) -> str:
-    """A page of paper below its round."""
+    """Render a paper ballot template with the round, breadcrumbs and number formatters."""
     home = (_("纸质选票"), url_for("voting.paper", code=round_.code))
     return render_template(
         f"voting/paper/{template}",
@@ -48,12 +48,12 @@ def page(template: str, round_: Round, **shown_: Any) -> str:
 
 
 def said(marks: Marks, places: dict[str, int]) -> str:
-    """What was read, for people: the numbers, or why it does not count."""
+    """Format an entered ballot for display: its project numbers, or the reason why it is invalid."""
     return _(paper_rules.INVALID[marks.reason]) if marks.reason else shown(marks, places)
 
 
 def panel(round_: Round, actor: Actor | None, at: Any) -> Markup | None:
-    """On the round's page: how to vote on paper; and for those who look after it, where."""
+    """Render the round page's panel on paper voting, with links for staff; None if it does not apply."""
     if round_.imported or round_.resolve_by != "residents" or "paper" not in round_.channels.split():
         return None
     keeps = may(actor, "paper.read", round_.place_id, round_.path)

@@ -1,6 +1,6 @@
-"""Sheets as a PDF: stub above, ballot below, the projects of each sheet in an order of its own.
+"""Typeset ballot sheets as a PDF: the stub above, the ballot below, with projects in a random order on each sheet.
 
-Which serial stands beside which stub is drawn here, printed, and kept nowhere: what is returned is the only copy.
+Serials are paired with stubs at random here. The pairing is never stored: the PDF is the only copy.
 """
 
 from __future__ import annotations
@@ -39,7 +39,10 @@ MARK = {"approval": N_("选"), "budgeted": N_("选"), "ranked": N_("位次"), "p
 
 
 def printed(round_: Round, run: PaperRun, serials: Sequence[str], dated: datetime) -> bytes:
-    """The PDF of one run, its serials dealt out to its stubs at random. Slow: never inside an act."""
+    """Return a print run's PDF, assigning `serials` to stubs at random.
+
+    Slow: never call it within a write transaction.
+    """
     with force_chinese():
         data = _data(round_, run, serials, dated)
     with acquire_slot():

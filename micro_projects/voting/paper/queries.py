@@ -1,4 +1,4 @@
-"""Reading paper: sheets and what became of them, what was entered, what differs, and whether all of it is done."""
+"""Queries for paper ballots: sheet totals, entry totals and the settled ballot contents."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.record_content import Content
 
-# -- what other purposes ask ----------------------------------------------------------------------------
+# Queries used by other packages
 
 
 @dataclass(frozen=True, slots=True)
 class PaperAccount:
-    """Sheets: `handed_out` = `used` + `spoiled` + `returned` + `missing`; `printed` less those is still in store."""
+    """Sheet totals: `handed_out` = `used` + `spoiled` + `returned` + `missing`; the rest of `printed` is in stock."""
 
     printed: int
     handed_out: int
@@ -29,22 +29,22 @@ class PaperAccount:
     spoiled: int
     returned: int
     missing: int
-    """Handed out, and nobody has said what became of them."""
+    """Sheets handed out and not yet accounted for."""
 
 
 class Entered(NamedTuple):
-    """Ballots out of the box. `valid` and `invalid` are settled: two readings agree, or a third settled them."""
+    """Entry totals. `valid` and `invalid` count settled ballots: both entries agree, or a third person ruled."""
 
     valid: int
     invalid: int
     differing: int
-    """Read differently by two, and not settled."""
+    """Ballots entered differently and not yet settled."""
     unentered: int
-    """Used stubs less ballots that two have read: negative when the box held more ballots than stubs were used."""
+    """Used stubs minus ballots entered twice; negative if the box held more ballots than stubs were used."""
 
 
 def account(round_id: int) -> PaperAccount:
-    """The sums of all sheets of a round: one statement."""
+    """Return the round's sheet totals, in one query."""
     return PaperAccount(*map(int, db.session.execute(*_account(round_id)).one()))
 
 
@@ -55,7 +55,7 @@ def _account(round_id: int) -> Select[*tuple[int, ...]]:
 
 @cache
 def sums() -> tuple[ColumnElement[int], ...]:
-    """The columns of a `PaperAccount`, over whatever stubs are asked for."""
+    """Return the SQL aggregates over `PaperStub` that make up a `PaperAccount`."""
     out = PaperStub.issue_id.is_not(None)
     conditions = [PaperStub.ended == end for end in ("used", "spoiled", "returned")]
     return (func.count(), *(_number_of(c) for c in (out, *conditions, and_(out, PaperStub.ended == ""))))
@@ -66,7 +66,11 @@ def _number_of(condition: ColumnElement[bool]) -> ColumnElement[int]:
 
 
 def entered(round_id: int, *, shown: bool = False) -> Entered:
-    """How far entry is. As it is `shown`, without sittings that go on: their readers could adapt to the other's."""
+    """Return the round's paper entry totals.
+
+    With `shown` (for display), open passes are excluded, so that a worker cannot adjust entries to match the
+    other's.
+    """
     twice, valid, invalid = map(int, db.session.execute(*_entered(round_id, shown=shown)).one())
     return Entered(valid, invalid, twice - valid - invalid, account(round_id).used - twice)
 
@@ -82,25 +86,25 @@ def _entered(round_id: int, *, shown: bool) -> Select[int, int, int]:
 
 
 def contents(round_id: int) -> list[Content]:
-    """What every valid paper ballot says, as settled. Only once entry is over."""
+    """Return the settled content of every valid paper ballot. Call only after entry is finished."""
     return [record_content.read(one.content) for one in settled(round_id) if one.content]
 
 
 def ready(round_: Round) -> bool:
-    """Whether paper holds reconciling up no longer: none was handed in, or a person said that all is entered."""
+    """Return whether paper no longer blocks reconciliation: none was handed in, or entry was declared complete."""
     return finish(round_.id) is not None or not queries.turnout(round_.id).get("paper")
 
 
 def finish(round_id: int) -> PaperFinish | None:
-    """That entry is over, if it is."""
+    """Return the declaration that the round's paper entry is complete, or None."""
     return db.session.get(PaperFinish, round_id)
 
 
-# -- entry ----------------------------------------------------------------------------------------------
+# Entry
 
 
 class Reading(NamedTuple):
-    """A ballot that two have read: what it says in the end; both empty while it is not settled."""
+    """The final reading of a ballot entered twice. `content` and `reason` are both empty while it is disputed."""
 
     serial: str
     content: str
@@ -108,7 +112,7 @@ class Reading(NamedTuple):
 
 
 def settled(round_id: int) -> list[Reading]:
-    """Every ballot that two have read, by serial: one statement."""
+    """Return the final reading of every ballot entered twice, sorted by serial. One query."""
     return [Reading(*row) for row in db.session.execute(_readings(round_id).order_by("serial"))]
 
 

@@ -1,11 +1,11 @@
-"""Paper by the rules: what may be printed, handed out, handed in, entered and settled, and why not: pure."""
+"""Pure rules and errors for printing, handing out, handing in, entering and settling paper ballots."""
 
 from __future__ import annotations
 
 from micro_projects.kernel.refusal import N_, Refusal
 
 AT_ONCE = 100
-"""Sheets of one PDF."""
+"""Maximum number of sheets in one PDF."""
 IN_AN_ORDER = 500
 PURPOSES = {"counter": N_("服务窗口"), "visit": N_("上门"), "booth": N_("投票点")}
 ENDED = {"used": N_("已投"), "spoiled": N_("写坏"), "returned": N_("没用退回")}
@@ -16,9 +16,9 @@ INVALID = {
     "torn": N_("撕毁残缺"),
     "signed": N_("写了姓名或者做了记号"),
 }
-"""Why a ballot says nothing that counts."""
+"""Labels of the reasons why a paper ballot is invalid."""
 BY_KEY = {"0": "blank", "01": "over", "02": "unclear", "03": "torn", "04": "signed"}
-"""What is typed for each, with digits alone; no project's number begins with 0."""
+"""The digits typed for each reason; no project number begins with 0."""
 
 NO_PAPER = Refusal(
     "no_paper_channel", N_("这一轮没有纸质投票。"), N_("投票的办法见本轮页面；这是冻结时定下的。")
@@ -114,7 +114,7 @@ PAPER_IS_IN = Refusal(
     ),
 )
 
-# -- entry ----------------------------------------------------------------------------------------------
+# Entry
 
 NOT_ENTERING = Refusal(
     "not_entering",
@@ -239,19 +239,19 @@ FINISHED_ALREADY = Refusal("paper_finished", N_("录入早已结束，不能再�
 ABOUT_MARKS = frozenset(no.code for no in (NO_MARKS, NOT_A_MARK, NO_PROJECT, NO_POINTS, TWICE)) | frozenset(
     _AGAINST
 )
-"""Refusals of what was typed for the marks: the serial was right, so the cursor stays there."""
+"""Codes of errors in the typed choices. The serial was valid, so the cursor stays in the choices field."""
 
 
 def may_print(printed: int, roll_size: int) -> int:
-    """How many sheets may still be ordered at once."""
+    """Return the most sheets that the next order may have; the total is capped at twice the roll plus 100."""
     return min(IN_AN_ORDER, max(0, 2 * roll_size + 100 - printed))
 
 
 def batches(first: int, sheets: int) -> list[tuple[int, int]]:
-    """Runs of at most a hundred sheets: first and last stub of each."""
+    """Split `sheets` stub numbers from `first` into print runs of at most 100; return each run's (first, last)."""
     return [(at, min(at + AT_ONCE, first + sheets) - 1) for at in range(first, first + sheets, AT_ONCE)]
 
 
 def against_the_form(no: Refusal) -> Refusal:
-    """What the ballot's form refuses, said to whoever types a ballot of somebody else."""
+    """Reword a ballot validation error for a worker who is entering someone else's paper ballot."""
     return Refusal(no.code, _AGAINST.get(no.code, no.why), _AGAINST_NEXT, 422)

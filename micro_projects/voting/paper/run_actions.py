@@ -1,4 +1,4 @@
-"""Sheets come into being: ordered, printed once, counted and disclosed; or the run is given up."""
+"""The life of a ballot print run: ordered, printed once, then counted and published, or abandoned."""
 
 from __future__ import annotations
 
@@ -26,7 +26,10 @@ PRINTED = N_("%(round)s的纸质选票印好第%(run)d批，%(sheets)d张，累�
 
 
 def order(by: Actor, round_: Round, sheets: int, now: datetime) -> list[PaperRun]:
-    """Order sheets: runs of at most a hundred, each one PDF."""
+    """Order ballot sheets and return the new print runs, of at most 100 each.
+
+    Raises `Refused` above the round's limit.
+    """
     permit(by, "paper.print", round_.place_id, round_.path)
     _require_before_closing(round_)
     runs = paper_sheet_queries.runs(round_.id)
@@ -52,7 +55,7 @@ def order(by: Actor, round_: Round, sheets: int, now: datetime) -> list[PaperRun
 
 
 def print_run(by: Actor, round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -> None:
-    """The run's PDF was made with these serials and is about to be given out, this once."""
+    """Record that the run's PDF was generated with these serials. Raises `Refused` if it was printed before."""
     permit(by, "paper.print", round_.place_id, round_.path)
     require_printable(round_, run)
     assert len(serials) == run.sheets
@@ -65,13 +68,13 @@ def print_run(by: Actor, round_: Round, run: PaperRun, serials: Sequence[str], n
 
 
 def require_printable(round_: Round, run: PaperRun) -> None:
-    """Before closing, and for the first time: else refused, before anything is typeset."""
+    """Raise `Refused` if the round has closed or the run was already printed or abandoned."""
     _require_before_closing(round_)
     require(run.printed_at is None and run.given_up_at is None, paper_rules.PRINTED_ALREADY)
 
 
 def count_run(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
-    """The sheets are there and were counted: their stubs may be handed out; which serials they bear is forgotten."""
+    """Record a printed run as counted: create its stubs, unlink its serials from it and publish the serials' hash."""
     permit(by, "paper.print", round_.place_id, round_.path)
     _require_before_closing(round_)
     require(run.printed_at is not None and run.salt is not None, paper_rules.NOT_PRINTED_YET)
@@ -102,12 +105,12 @@ def count_run(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
 
 
 def serials_hash(salt: bytes, serials: Sequence[str]) -> bytes:
-    """SHA-256 of the salt and the sorted list: without the salt nobody can try serials out."""
+    """Return the SHA-256 of the salt and the sorted serials. The salt prevents guessing serials from the hash."""
     return hashlib.sha256(salt + canonical.dump([*sorted(serials)])).digest()
 
 
 def give_up(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
-    """The printing went wrong: none of its serials is valid, none of its stubs is ever used."""
+    """Abandon a print run that went wrong: its serials are deleted and its stub numbers are never used."""
     permit(by, "paper.print", round_.place_id, round_.path)
     require(run.counted_at is None and run.given_up_at is None, paper_rules.COUNTED_ALREADY)
     db.session.execute(

@@ -1,4 +1,4 @@
-"""Reading sheets: print runs, stubs, who answers for which; and finding the voter who stands at the counter."""
+"""Queries for ballot sheets (print runs, stubs, accountable workers) and the counter's voter search."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ MOST_FOUND = 20
 
 
 def runs(round_id: int) -> Sequence[PaperRun]:
-    """Every run of a round, in order."""
+    """Return the round's paper ballot print runs in order."""
     return db.session.scalars(*_select_runs(round_id)).all()
 
 
@@ -39,45 +39,45 @@ def _select_runs(round_id: int) -> Select[PaperRun]:
 
 
 def run_or_404(round_id: int, number: int) -> PaperRun:
-    """One run."""
+    """Return the round's paper print run with this number. Raises `Refused` (404) if there is none."""
     query = select(PaperRun).where(PaperRun.round_id == round_id, PaperRun.number == number)
     return require_found(db.session.scalar(query), NO_RUN)
 
 
 def serials(round_id: int) -> list[str]:
-    """The serials of every counted sheet, in order."""
+    """Return the sorted serials of all the round's counted sheets."""
     query = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.run_id.is_(None))
     return list(db.session.scalars(query.order_by(PaperSerial.serial)))
 
 
 def every_serial(round_id: int) -> list[str]:
-    """The same with those of runs that are being printed."""
+    """Return all the round's serials, including those of runs not yet counted."""
     return list(db.session.scalars(select(PaperSerial.serial).where(PaperSerial.round_id == round_id)))
 
 
 def is_any_taken(round_id: int, drawn: Sequence[str]) -> bool:
-    """Whether one of these is among `every_serial`."""
+    """Return whether any of the `drawn` serials already exists in the round."""
     taken = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.serial.in_(drawn))
     return db.session.scalar(taken.limit(1)) is not None
 
 
 def workers(round_: Round, now: datetime) -> dict[int, str]:
-    """Who may answer for sheets: the workers of the community, by id."""
+    """Return id → name of the community workers who may be handed ballot sheets."""
     return {h.person_id: h.name for h in people.holders(round_.path, now, ("worker",))}
 
 
 class HolderAccount(NamedTuple):
-    """The sheets one person answers for."""
+    """The totals of the sheets for which one worker is accountable."""
 
     name: str
     purposes: tuple[str, ...]
     account: PaperAccount
     missing: tuple[int, ...]
-    """Stubs that are still out, the first ones."""
+    """The numbers of the stubs not yet accounted for."""
 
 
 def by_run(round_id: int) -> dict[int, PaperAccount]:
-    """Sums by run: one statement."""
+    """Return sheet totals by print run id, in one query."""
     return {row[0]: PaperAccount(*map(int, row[1:])) for row in db.session.execute(*_select_by_run(round_id))}
 
 
@@ -88,7 +88,7 @@ def _select_by_run(round_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def by_holder(round_id: int) -> list[HolderAccount]:
-    """Sums by who answers for the sheets, and which of theirs are missing: three statements."""
+    """Return each accountable worker's sheet totals and outstanding stubs, in three queries."""
     rows = db.session.execute(*_select_by_holder(round_id)).all()
     out, purposes = still_out(round_id), _purposes(round_id)
     return [
@@ -111,7 +111,7 @@ def _select_by_holder(round_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def still_out(round_id: int) -> dict[int, tuple[int, ...]]:
-    """Stubs handed out of which nobody said what became, by who answers for them."""
+    """Return the numbers of handed-out stubs not yet accounted for, by the accountable worker's id."""
     found_: dict[int, tuple[int, ...]] = {}
     for holder, number in db.session.execute(*_select_still_out(round_id)):
         found_[holder] = (*found_.get(holder, ()), number)
@@ -142,19 +142,20 @@ def _select_purposes(round_id: int) -> Select[int, str]:
 
 
 class Found(NamedTuple):
-    """Somebody on the community's roll, as the counter sees them in a round."""
+    """A person on the community's roll, in the counter's search results."""
 
     entry: RollEntry
     name: str
     grid: str | None
     voter: bool
     paper: bool
-    """A ballot on paper was handed in, by them or for their household; whether they voted otherwise, the counter is
-    not shown."""
+    """Whether a paper ballot was handed in by them or their household. Other channels are hidden from the counter."""
 
 
 def find_voters(round_: Round, typed: str) -> list[Found]:
-    """Those of the roll with this number of a document or telephone, of this household, or of this entry."""
+    """Search the community's roll by ID number, mobile number, household or entry code; at most `MOST_FOUND`
+    results.
+    """
     enrolment.require_whole(round_)
     grid, person = get_alias(Place, "grid"), get_alias(Person, "person")
     own = row_of(round_.id, RollEntry.id)
@@ -184,12 +185,12 @@ def find_voters(round_: Round, typed: str) -> list[Found]:
 
 
 def voter(round_: Round, code: str) -> RollEntry | None:
-    """The roll entry of that code in the round's community."""
+    """Return the roll entry with this code in the round's community, or None."""
     query = select(RollEntry).where(RollEntry.code == code, RollEntry.place_id == round_.place_id)
     return db.session.scalar(query)
 
 
 def handed_in(round_id: int) -> int:
-    """How many ballots on paper the roll is marked with."""
+    """Count the round's roll marks for paper ballots."""
     query = select(func.count()).where(RollMark.round_id == round_id, RollMark.channel == "paper")
     return db.session.scalar(query) or 0

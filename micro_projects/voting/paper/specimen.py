@@ -1,4 +1,4 @@
-"""The ballot as it would be printed, marked as a specimen: nobody can vote with it."""
+"""The specimen ballot: a watermarked preview that cannot be used to vote."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ NO_SPECIMEN = Refusal(
 
 
 def specimen(round_: Round) -> Document:
-    """The ballot's specimen; refused for a round in which residents cast none here."""
+    """Build the round's specimen ballot. Raises `Refused` (404) for an imported or council-decided round."""
     require(round_.resolve_by == "residents" and not round_.imported, NO_SPECIMEN)
     place = queries.place_of(round_)
     lines = [line for line in queries.projects(round_.id) if not line.withdrawn]

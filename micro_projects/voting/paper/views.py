@@ -1,4 +1,4 @@
-"""Sheets: their account, printing them, handing them out, taking them back."""
+"""Routes for ballot sheets: totals, ordering and printing, handing out and returning."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @bp.get("/rounds/<code>/paper")
 @allow("paper.read")
 def paper(code: str) -> Any:
-    """Every sheet and what became of it, by run and by who answers for it."""
+    """Show the round's sheet totals by print run and by accountable worker."""
     return _home(round_for(code, "paper.read"), OrderForm(formdata=None), None)
 
 
@@ -65,7 +65,7 @@ def _workers(round_: Round) -> int:
 @bp.post("/rounds/<code>/paper")
 @allow("paper.print")
 def paper_order(code: str) -> Any:
-    """Order sheets."""
+    """Order ballot sheets and redirect to the first new print run."""
     round_, form = round_for(code, "paper.print"), OrderForm()
     return handle_form(
         form,
@@ -76,7 +76,7 @@ def paper_order(code: str) -> Any:
 
 
 def _run(code: str, number: int) -> tuple[Round, PaperRun]:
-    """A run that is mine to print; refused otherwise."""
+    """Return (round, print run). Raises `Refused` if either is missing or the user may not print."""
     round_ = round_for(code, "paper.print")
     return round_, paper_sheet_queries.run_or_404(round_.id, number)
 
@@ -84,7 +84,7 @@ def _run(code: str, number: int) -> tuple[Round, PaperRun]:
 @bp.get("/rounds/<code>/paper/runs/<int:number>")
 @allow("paper.print")
 def paper_run(code: str, number: int) -> Any:
-    """One run: print it, then count it, or give it up."""
+    """Show a print run, with its print, count and abandon actions."""
     round_, run = _run(code, number)
     return page("paper_run.html", round_, run=run)
 
@@ -92,7 +92,7 @@ def paper_run(code: str, number: int) -> Any:
 @bp.post("/rounds/<code>/paper/runs/<int:number>/sheets.pdf")
 @allow("paper.print")
 def paper_print(code: str, number: int) -> Any:
-    """The run's PDF, once: typeset first, written down second, given out third, kept nowhere."""
+    """Typeset a print run, record it as printed, then return its PDF. It is available once and never stored."""
     round_, run = _run(code, number)
     paper_run_actions.require_printable(round_, run)
     serials = paper_numbers.draw_serials(run.sheets, paper_sheet_queries.every_serial(round_.id))
@@ -105,7 +105,7 @@ def paper_print(code: str, number: int) -> Any:
 @bp.post("/rounds/<code>/paper/runs/<int:number>/count")
 @allow("paper.print")
 def paper_count(code: str, number: int) -> Any:
-    """The sheets are there: disclosed how many, with the fingerprint of every serial."""
+    """Record a print run as counted and publish its size and the hash of all serials."""
     round_, run = _run(code, number)
     with publish() as at:
         paper_run_actions.count_run(get_actor(), round_, run, at)
@@ -115,20 +115,20 @@ def paper_count(code: str, number: int) -> Any:
 @bp.post("/rounds/<code>/paper/runs/<int:number>/give-up")
 @allow("paper.print")
 def paper_give_up(code: str, number: int) -> Any:
-    """Printing went wrong."""
+    """Abandon a print run that went wrong."""
     round_, run = _run(code, number)
     with begin_form_write() as at:
         paper_run_actions.give_up(get_actor(), round_, run, at)
     return redirect(url_for("voting.paper", code=code), 303)
 
 
-# -- stacks --------------------------------------------------------------------------------------------
+# Handing out and returning sheets
 
 
 @bp.get("/rounds/<code>/paper/stacks")
 @allow("paper.account")
 def paper_stacks(code: str) -> Any:
-    """Hand sheets out, take them back, exchange a spoiled one."""
+    """Show the forms to hand out sheets, return unused ones and record a spoiled one."""
     return _stacks(round_for(code, "paper.account"), {}, None)
 
 
@@ -155,7 +155,7 @@ def _stacks(round_: Round, sent: dict[str, Any], refused: Refused | None) -> Any
 @bp.post("/rounds/<code>/paper/stacks/out")
 @allow("paper.hand_out")
 def paper_out(code: str) -> Any:
-    """A stack goes out."""
+    """Hand out a stack of ballot sheets to a worker."""
     round_, form = round_for(code, "paper.hand_out"), StackForm()
     form.to.choices = list(paper_sheet_queries.workers(round_, now()).items())
 
@@ -175,7 +175,7 @@ def paper_out(code: str) -> Any:
 @bp.post("/rounds/<code>/paper/stacks/back")
 @allow("paper.account")
 def paper_back(code: str) -> Any:
-    """Unused sheets come back."""
+    """Record a stack of ballot sheets as returned unused."""
     round_, form = round_for(code, "paper.account"), BackForm()
 
     def do(at: datetime) -> None:
@@ -196,7 +196,7 @@ def paper_back(code: str) -> Any:
 @bp.post("/rounds/<code>/paper/stacks/spoiled")
 @allow("paper.account")
 def paper_spoiled(code: str) -> Any:
-    """One sheet is spoiled."""
+    """Record a ballot sheet as spoiled."""
     round_, form = round_for(code, "paper.account"), SpoiledForm()
 
     def do(at: datetime) -> None:

@@ -1,6 +1,7 @@
-"""Reconciling a closed round: differences found, explained in writing or overdue, and what the program proves of them.
+"""Reconcile a closed round: record differences, their written explanations or lateness, and the proof of their
+effect.
 
-The clock compares and reconciles; only a person explains. Nothing is opened before.
+The scheduler compares and reconciles; only a person can explain. No ballot is decrypted before that.
 """
 
 from __future__ import annotations
@@ -62,9 +63,10 @@ NOT_EXCLUDED = N_(
 
 
 def reconcile(by: Actor, round_: Round, now: datetime) -> None:
-    """Marks = ballots and sheets handed out = their ends, or each difference explained.
+    """Mark the round as reconciled and publish the totals. Raises `Refused` if a difference is unexplained.
 
-    Too few voters, or not one valid ballot: the council resolves.
+    Ballots must equal roll marks, and sheets handed out must equal those accounted for. If turnout is too low or no
+    ballot is valid, the decision passes to the council.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     if reconcile_queries.too_few(round_):
@@ -103,7 +105,7 @@ def _leave_to_council(by: Actor, round_: Round, words: str, voted: int, now: dat
 
 
 def note_difference(by: Actor, round_: Round, now: datetime) -> None:
-    """Counts differ: disclosed with each pile, and whoever must explain is told until when."""
+    """Record and publish the round's current count differences, and tell staff the deadline for explaining them."""
     permit(by, "round.run", round_.place_id, round_.path)
     lines, known = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
     require(round_.state == "entering" and not reconcile_queries.same(known, lines), rules.BALLOTS_DIFFER)
@@ -113,7 +115,9 @@ def note_difference(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def lengthen(by: Actor, round_: Round, now: datetime) -> bool:
-    """Whether an outage took days of the time to explain: then the difference is disclosed anew, with those added."""
+    """Extend the explanation deadline by any days lost to an outage and publish it again; return whether it was
+    extended.
+    """
     permit(by, "round.run", round_.place_id, round_.path)
     first = reconcile_queries.first_found(round_.id)
     if later := making_up.later_end(first.opened_at, first.due_at, now):
@@ -149,7 +153,10 @@ def _ask_why(
 
 
 def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -> None:
-    """What happened, in writing, for every pile that differs (`words` by pile); public, in whoever's own words."""
+    """Record and publish the written explanation of each difference; `words` maps piles to text.
+
+    Raises `Refused` after the deadline or if a differing pile has no text.
+    """
     permit(by, "round.explain", round_.place_id, round_.path)
     known = reconcile_queries.in_force(round_.id)
     require(round_.state == "entering" and known, reconcile_rules.NOTHING_TO_EXPLAIN)
@@ -174,7 +181,9 @@ def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -
 
 
 def note_overdue(by: Actor, round_: Round, step: str, until: datetime, now: datetime) -> None:
-    """A step between closing and the count is late: disclosed with who holds it, and they are told again."""
+    """Publish that `step` ("entering" or "explaining") missed its deadline `until`, and notify the responsible
+    staff.
+    """
     permit(by, "round.run", round_.place_id, round_.path)
     if step == "explaining":
         for row in reconcile_queries.in_force(round_.id):
@@ -188,9 +197,9 @@ def note_overdue(by: Actor, round_: Round, step: str, until: datetime, now: date
 
 
 def judged(round_: Round) -> Verdict:
-    """Whether any assignment of the missing or surplus ballots could change a winner. What it rests on stays.
+    """Decide whether the round's missing or surplus ballots could change a winner. Its inputs are immutable.
 
-    Without a valid ballot there is no result of which that could be excluded.
+    With no valid ballot, a change can never be ruled out.
     """
     if round_.ballots == 0:
         return Verdict(could=True, exact=False)
@@ -199,7 +208,11 @@ def judged(round_: Round) -> Verdict:
 
 
 def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None) -> None:
-    """Keep and disclose that judgement (`ahead`: as `judged` before the act); then the council may know."""
+    """Store and publish whether the round's difference could change a winner; if not, notify the proposals'
+    authors.
+
+    `ahead` is the result of `judged`, computed before the transaction.
+    """
     permit(by, "round.run", round_.place_id, round_.path)
     lines = reconcile_queries.account(round_.id)
     require(
@@ -236,7 +249,9 @@ def _judged(verdict: Verdict) -> str:
 
 
 def _witness(found: Assignment | None) -> dict[str, Any] | None:
-    """The assignment as it is kept and public: what was supposed to be missing, how many surplus, who would win."""
+    """Convert a counterexample to its stored, public form: the supposed ballots, the number removed and the
+    winners.
+    """
     if found is None:
         return None
     return {
@@ -250,7 +265,7 @@ def _witness(found: Assignment | None) -> dict[str, Any] | None:
 
 
 def withdraw_void(by: Actor, round_: Round, now: datetime) -> None:
-    """The key is back for whose loss the program moved to void the round: the council has nothing to decide."""
+    """Withdraw the system's motion to void a round for a lost key, because the key is no longer missing."""
     permit(by, "round.run", round_.place_id, round_.path)
     request = void_queries.request_or_refuse(round_.id)
     request.carried, request.decided_at = False, now
@@ -259,7 +274,7 @@ def withdraw_void(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def move_void(by: Actor, round_: Round, now: datetime, ground: str = "difference") -> VoidRequest:
-    """Nothing else is left for the round: its motion to void is put on the agenda by the program."""
+    """Put a system motion to void the round on the council's agenda, when voiding is the only option left."""
     permit(by, "round.run", round_.place_id, round_.path)
     require(void_queries.open_void_request(round_.id) is None, rules.ALREADY_ASKED)
     request = VoidRequest(round_id=round_.id, ground=ground, reason="", by_id=None, at=now)

@@ -1,4 +1,4 @@
-"""Invariant 4 by channel: what was reconciled is what was opened, and a difference is explained and harmless."""
+"""Check invariant 4 by channel: reconciled ballots are those opened, and differences are explained and harmless."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ ONE_BALLOT = "4 one ballot"
 
 
 def reconciled() -> Iterator[Finding]:
-    """Marks = ballots + invalid ones, by channel; else the difference is explained, and proven harmless if adopted."""
+    """Report opened rounds whose marks, ballots and reconciled totals disagree without an explanation.
+
+    Also reports rounds adopted with a difference that could change a winner.
+    """
     accounts, channels = _accounts(), _channels()
     every = select(Round, SubjectRow.code).join(SubjectRow, SubjectRow.id == Round.id)
     every = every.where(Round.opened_at.is_not(None), Round.imported.is_(False)).order_by(Round.id)
@@ -65,12 +68,12 @@ def _settled(round_: Round, differs: list[Line]) -> bool:
 
 
 def _harmless(round_: Round, differs: list[Line]) -> bool:
-    """Judged again from what is stored."""
+    """Recompute from stored data whether these differences cannot change a winner."""
     return not count_queries.could_change(round_, *in_question(differs)).could
 
 
 def beside_paper() -> Iterator[Finding]:
-    """Nobody has a sealed ballot beside the paper they handed in."""
+    """Report voters who have a sealed ballot although they handed in a paper one."""
     query = (
         select(SubjectRow.code, func.count())
         .join(RollMark, RollMark.round_id == SubjectRow.id)

@@ -1,4 +1,4 @@
-"""Shape of the explanation of a difference: one text for each pile that differs."""
+"""The form for explaining count differences."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _LABELS = {pile: _l(words) for pile, words in PILES.items()}
 
 
 class ExplainForm(Form):
-    """The piles that do not differ are left out (`asking`)."""
+    """One explanation for each pile that differs; build it with `asking`."""
 
     sealed = TextAreaField(_LABELS["sealed"], validators=[required(), at_most(2000)], description=_WRITE)
     paper = TextAreaField(_LABELS["paper"], validators=[required(), at_most(2000)], description=_WRITE)
@@ -24,7 +24,10 @@ class ExplainForm(Form):
 
     @classmethod
     def asking(cls, piles: Collection[str], known: str = "") -> ExplainForm:
-        """About these piles. `known`: what was said of missing sheets when entry was finished, to begin with."""
+        """Build the form with fields only for `piles`.
+
+        `known` prefills the sheets field with the note left at the end of entry.
+        """
         form = cls(data={"sheets": known})
         for pile in PILES:
             if pile not in piles:
@@ -32,5 +35,5 @@ class ExplainForm(Form):
         return form
 
     def words(self) -> dict[str, str]:
-        """The texts by pile."""
+        """Return the entered explanations by pile."""
         return {name: field.data for name, field in self._fields.items() if name in PILES}

@@ -1,4 +1,7 @@
-"""What the clock does between closing and the count, and with a difference afterwards. It decides nothing."""
+"""Scheduled jobs for reconciling a closed round and following up differences.
+
+They make no discretionary decisions.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ EXPLAINING_REMIND = "round.explaining_remind"
 
 
 def to_reconcile(now: datetime) -> Iterator[Due]:
-    """Rounds whose counts are equal or explained, or in which too few voted: nothing of theirs is opened."""
+    """Yield the rounds ready to be reconciled: counts match or are explained, or turnout was too low to decrypt."""
     entering = reconcile_queries.entering()
     known = reconcile_queries.known([one.round.id for one in entering if one.ready and not one.too_few])
     for one in entering:
@@ -35,14 +38,17 @@ def to_reconcile(now: datetime) -> Iterator[Due]:
 
 
 def _settled(round_: Round, known: Sequence[RoundDifference]) -> bool:
-    """Counted over only once everything known is explained: until then each tick would do it for nothing."""
+    """Return whether the `known` differences are all explained and still match the current counts.
+
+    The counts are queried only once everything is explained, to keep each scheduler run cheap.
+    """
     if not reconcile_queries.explained(known):
         return False
     return reconcile_queries.same(known, reconcile_queries.lines(round_))
 
 
 def differing(now: datetime) -> Iterator[Due]:
-    """Rounds whose counts differ otherwise than is known; what was disclosed as overdue stays as it was."""
+    """Yield the rounds whose count differences are not those recorded, except rounds already published as overdue."""
     ready = [one.round for one in reconcile_queries.entering() if one.ready and not one.too_few]
     known = reconcile_queries.known([round_.id for round_ in ready])
     for round_ in ready:
@@ -54,7 +60,7 @@ def differing(now: datetime) -> Iterator[Due]:
 
 
 def entering_remind(now: datetime) -> Iterator[Due]:
-    """Rounds whose time for entering paper ends soon."""
+    """Yield the rounds due a reminder that the paper entry deadline is near."""
     soon = [(round_, at) for round_, at, until in _entering() if at <= now < until]
     done = done_keys(ENTERING_REMIND) if soon else frozenset()
     for round_, at in soon:
@@ -63,7 +69,7 @@ def entering_remind(now: datetime) -> Iterator[Due]:
 
 
 def entering_late(now: datetime) -> Iterator[Due]:
-    """Rounds whose paper is not entered in time."""
+    """Yield the rounds that have missed the paper entry deadline."""
     late = [(round_, until) for round_, _at, until in _entering() if until <= now]
     done = done_keys(ENTERING_LATE) if late else frozenset()
     for round_, until in late:
@@ -72,7 +78,7 @@ def entering_late(now: datetime) -> Iterator[Due]:
 
 
 def _entering() -> list[tuple[Round, datetime, datetime]]:
-    """Rounds whose paper is being entered, with when it is reminded of and until when it is to be done."""
+    """Return (round, reminder time, deadline) for each round whose paper ballots are still being entered."""
     rounds = [one.round for one in reconcile_queries.entering() if not one.ready and not one.too_few]
     if not rounds:
         return []
@@ -82,7 +88,7 @@ def _entering() -> list[tuple[Round, datetime, datetime]]:
 
 
 def explaining_remind(now: datetime) -> Iterator[Due]:
-    """Differences whose time for the explanation ends soon; the same day they are found needs no second letter."""
+    """Yield the rounds due a reminder that the deadline for explaining a difference is near."""
     waiting = list(_unexplained())
     if not waiting:
         return
@@ -94,7 +100,7 @@ def explaining_remind(now: datetime) -> Iterator[Due]:
 
 
 def explaining_late(now: datetime) -> Iterator[Due]:
-    """Differences that nobody explained in time."""
+    """Yield the rounds that have missed the deadline for explaining a difference."""
     for round_id, until in _unexplained():
         if until <= now:
             yield Due(f"{round_id}:{until.isoformat()}", until)
@@ -105,18 +111,22 @@ def _unexplained() -> Iterator[tuple[int, datetime]]:
 
 
 def to_prove(now: datetime) -> Iterator[Due]:
-    """Counted rounds with a difference that nobody judged yet."""
+    """Yield the counted rounds with a difference whose effect on the winners is not yet determined."""
     for round_ in reconcile_queries.unproven():
         yield Due(str(round_.id), round_.state_since)
 
 
 def to_void(now: datetime) -> Iterator[Due]:
-    """Rounds that may only be voided, and whose motion does not wait yet; a lost one is moved again."""
+    """Yield the rounds that can only be voided and have no pending motion, even if an earlier motion was defeated.
+
+    Also yields rounds whose lost-key motion is to be withdrawn.
+    """
     for round_, moved in reconcile_queries.held():
         yield Due(f"{round_.id}:{moved}", round_.state_since)
     for round_, moved in reconcile_queries.keyless(now):
         yield Due(f"{round_.id}:{moved}:key", round_.closes_at)
-    for round_ in reconcile_queries.key_found():  # once in each state, though machines should disagree
+    # Keyed by state, so that it runs once per state even if hosts disagree about the key.
+    for round_ in reconcile_queries.key_found():
         yield Due(f"{round_.id}:{round_.state}:found", now)
 
 
@@ -125,38 +135,38 @@ def _round(due: Due) -> Round:
 
 
 def reconcile(due: Due, now: datetime) -> None:
-    """Reconcile one."""
+    """Reconcile the due round."""
     reconcile_actions.reconcile(CLOCK_ACTOR, _round(due), now)
 
 
 def note_difference(due: Due, now: datetime) -> None:
-    """Disclose one."""
+    """Record and publish the due round's count differences."""
     round_ = _round(due)
     require_due(paper_queries.ready(round_) and not reconcile_queries.sheets_awaited(round_, now))
     reconcile_actions.note_difference(CLOCK_ACTOR, round_, now)
 
 
 def remind_to_enter(due: Due, now: datetime) -> None:
-    """Write about one."""
+    """Remind the due round's workers to enter its paper ballots."""
     round_ = _round(due)
     reconcile_letters.enter(round_, reconcile_queries.entering_until(round_), now)
 
 
 def remind_to_explain(due: Due, now: datetime) -> None:
-    """Write about one."""
+    """Remind the due round's staff to explain its count differences."""
     round_ = _round(due)
     reconcile_letters.explain(round_, _to_explain_by(round_), now)
 
 
 def note_entering_late(due: Due, now: datetime) -> None:
-    """Disclose one."""
+    """Publish that the due round's paper entry is overdue."""
     round_ = _round(due)
     require_due(round_.state == "entering" and not paper_queries.ready(round_))
     reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "entering", due.due_at, now)
 
 
 def note_explaining_late(due: Due, now: datetime) -> None:
-    """Disclose one, unless an outage has to be made up for."""
+    """Publish that the due round's explanation is overdue, unless an outage extends the deadline."""
     round_ = _round(due)
     until = _to_explain_by(round_)
     require_due(until <= now)
@@ -171,12 +181,12 @@ def _to_explain_by(round_: Round) -> datetime:
 
 
 def prove(due: Due, now: datetime, ahead: Verdict) -> None:
-    """Keep the judgement on one."""
+    """Store and publish the verdict `ahead` on whether the due round's difference could change a winner."""
     reconcile_actions.prove(CLOCK_ACTOR, _round(due), now, ahead)
 
 
 def move_void(due: Due, now: datetime) -> None:
-    """Put one on the agenda, or take it off."""
+    """File the system's motion to void the due round, or withdraw it if the lost key is back."""
     round_ = _round(due)
     if due.key.endswith(":found"):
         require_due(round_ in reconcile_queries.key_found())

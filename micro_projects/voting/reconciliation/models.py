@@ -1,4 +1,6 @@
-"""Reconciling: what was compared before anything was opened, differences with their explanation, and the proof."""
+"""Models for reconciliation: the compared totals, differences with their explanations, and the proof of their
+effect.
+"""
 
 from datetime import datetime
 
@@ -12,7 +14,7 @@ _PILE = "pile IN ('sealed','paper','sheets')"
 
 
 class RoundAccount(Base):
-    """One pile as it was when the round was reconciled: how many there must be, how many there are (票数核对)."""
+    """One pile's expected and actual count at reconciliation (票数核对)."""
 
     __tablename__ = "round_account"
     __table_args__ = (
@@ -28,7 +30,7 @@ class RoundAccount(Base):
 
 
 class RoundDifference(Base):
-    """A pile that differs, until when it must be explained, and the explanation in writing (票数差异)."""
+    """A pile whose counts differ (票数差异), with its deadline and written explanation."""
 
     __tablename__ = "round_difference"
     __table_args__ = (
@@ -59,13 +61,13 @@ class RoundDifference(Base):
     explained_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     explained_at: Mapped[datetime | None]
     overdue_at: Mapped[datetime | None]
-    """When it was disclosed that nobody explained it in time."""
+    """When it was published as overdue."""
     superseded_at: Mapped[datetime | None]
-    """When the counts were found to be others."""
+    """When a later finding replaced this row."""
 
 
 class RoundProof(Base):
-    """Whether any assignment of the missing or surplus ballots could change a winner (差异影响证明)."""
+    """The verdict on whether the missing or surplus ballots could change a winner (差异影响证明)."""
 
     __tablename__ = "round_proof"
     __table_args__ = (
@@ -79,9 +81,9 @@ class RoundProof(Base):
     surplus: Mapped[int]
     could: Mapped[bool]
     exact: Mapped[bool]
-    """False: it could not be excluded, which counts as if it could."""
+    """False if a change could merely not be ruled out, which is treated as possible."""
     witness: Mapped[str]
-    """Canonical JSON of an assignment whose recount funds others, or empty."""
+    """Canonical JSON of a counterexample that changes the winners, or empty."""
     at: Mapped[datetime]
 
 
@@ -105,7 +107,7 @@ add_check_trigger(
     "OR NEW.explained_at IS NULL OR NEW.explained_at <> OLD.explained_at)) "
     f"OR {_STATE} <> 'entering'",
 )
-# A result with a difference stands only where the proof says that nothing could change.
+# A result with a difference can be adopted only if the proof says that no winner could change.
 _DIFFERS = "EXISTS (SELECT 1 FROM round_account a WHERE a.round_id = NEW.id AND a.expected <> a.actual)"
 _HARMLESS = "EXISTS (SELECT 1 FROM round_proof p WHERE p.round_id = NEW.id AND NOT p.could)"
 add_check_trigger(
@@ -115,7 +117,7 @@ add_check_trigger(
     columns="state",
     sqlite_if=f"OLD.state = 'counted' AND NEW.state = 'adopted' AND {_DIFFERS} AND NOT {_HARMLESS}",
 )
-# Nothing is reconciled with a difference that nobody explained.
+# A round cannot be reconciled with an unexplained difference.
 _UNEXPLAINED = (
     "EXISTS (SELECT 1 FROM round_account a WHERE a.round_id = NEW.id AND a.expected <> a.actual AND NOT EXISTS ("
     "SELECT 1 FROM round_difference d WHERE d.round_id = a.round_id AND d.pile = a.pile "

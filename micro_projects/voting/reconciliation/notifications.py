@@ -1,4 +1,4 @@
-"""What is written to those who hold a round up between closing and the count."""
+"""Notifications to the staff whom a round is waiting for between closing and the count."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ WITHDRAWN = N_("%(round)s不再缺开票钥匙，系统已撤回作废动议，�
 
 
 def enter(round_: Round, until: datetime, now: datetime) -> None:
-    """A reminder: paper is still to be entered."""
+    """Remind the workers to enter the paper ballots by `until`."""
     _tell(round_, ("worker",), build_message(ENTER, round=round_.code, until=until), "", now)
 
 
 def explain(round_: Round, until: datetime, now: datetime) -> None:
-    """A difference is to be explained: when it is found, and again near the end."""
+    """Ask the workers and the moderator to explain a count difference by `until`."""
     _tell(
         round_,
         ("worker", "moderator"),
@@ -36,18 +36,18 @@ def explain(round_: Round, until: datetime, now: datetime) -> None:
 
 
 def overdue(round_: Round, step: str, until: datetime, now: datetime) -> None:
-    """It is late, publicly; the sub-district hears of it too."""
+    """Notify the workers, the moderator and the sub-district officer that `step` is overdue."""
     words = build_message(OVERDUE, round=round_.code, step=step, until=until)
     _tell(round_, ("worker", "moderator", "officer"), words, "", now)
 
 
 def void_moved(round_: Round, now: datetime) -> None:
-    """To the moderator, who calls the council."""
+    """Ask the moderator to convene the council on the system's motion to void the round."""
     _tell(round_, ("moderator",), build_message(VOID, round=round_.code), "", now)
 
 
 def void_withdrawn(round_: Round, now: datetime) -> None:
-    """To the moderator, who was told to call it."""
+    """Notify the moderator that the system withdrew its motion to void the round."""
     _tell(round_, ("moderator",), build_message(WITHDRAWN, round=round_.code), "", now)
 
 

@@ -1,4 +1,4 @@
-"""What is shown of reconciling: its own page, a part of the round's page, and lines on desks."""
+"""View data for reconciliation: its own page, a panel on the round's page, and task-list items."""
 
 from __future__ import annotations
 
@@ -29,38 +29,38 @@ EXPLAINERS = frozenset({"worker", "moderator"})
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """How far reconciling is. `lines` are empty while nothing can be compared yet."""
+    """The reconciliation page's data. `lines` is empty until there is something to compare."""
 
     lines: list[Line]
     rows: list[dict[str, Any]]
     known: Sequence[RoundDifference]
     said_by: dict[int, str]
-    """Public names of whoever explained."""
+    """Person id → public name, for those who gave an explanation."""
     proof: RoundProof | None
     witness: dict[str, Any] | None
-    """An assignment that would change a winner, with the projects' titles."""
+    """A counterexample that would change a winner, with project titles."""
     waits_for_paper: bool
     until: datetime | None
-    """Until when the step that is due now must be done."""
+    """The deadline of the current step."""
     finish: PaperFinish | None
     void: bool = False
     waits_for_sheets: bool = False
-    """None was handed in, and blank ones are still out."""
+    """No paper ballot was handed in, but blank sheets are still out."""
 
     @property
     def differs(self) -> list[Line]:
-        """The piles that do."""
+        """The piles whose counts differ."""
         return differing(self.lines)
 
     @property
     def open(self) -> bool:
-        """Whether an explanation is waited for, and still in time."""
+        """Whether an explanation is awaited and not yet overdue."""
         ended = self.void or any(row.explained_at or row.overdue_at for row in self.known)
         return bool(self.known) and not ended
 
 
 def page(round_: Round) -> Page:
-    """The page of reconciling, whatever the state."""
+    """Build the reconciliation page's data for a round in any state."""
     entering = round_.state == "entering"
     finish = paper_queries.finish(round_.id)
     waits = entering and finish is None and bool(queries.turnout(round_.id).get("paper"))
@@ -126,7 +126,7 @@ def _witness(round_: Round, proof: RoundProof | None) -> dict[str, Any] | None:
 
 
 def difference(round_: Round, actor: Actor | None) -> Markup:
-    """On the page of a round whose counts differ: its explanation and what it means; two statements."""
+    """Render the round page's panel on a count difference, its explanation and its effect. Two queries."""
     known = reconcile_queries.in_force(round_.id)
     proof = reconcile_queries.proof(round_.id) if round_.opened_at else None
     lines = [Line(row.pile, row.expected, row.actual) for row in known]
@@ -147,7 +147,7 @@ def difference(round_: Round, actor: Actor | None) -> Markup:
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Differences to explain, for workers and moderators: one statement."""
+    """Return a worker's or moderator's tasks to explain count differences. One query."""
     paths = [h.path for h in actor.holdings if h.role in EXPLAINERS]
     items = []
     if paths:

@@ -1,4 +1,6 @@
-"""Reading what is reconciled: the counts that must be equal, differences in force, the proof, what is held."""
+"""Queries for reconciliation: the counts to compare, current differences, the proof, and rounds that must be
+voided.
+"""
 
 from __future__ import annotations
 
@@ -28,18 +30,21 @@ _UNEXPLAINED = (
 
 
 def too_few(round_: Round) -> bool:
-    """Whether too few voted although the time was extended: then nothing is opened, so nothing is typed in either."""
+    """Return whether turnout was too low even after the extension; no ballot is then decrypted or entered."""
     extended = round_.extended_from is not None
     return _too_few(round_, sum(queries.turnout(round_.id).values()) if extended else None)
 
 
 def _too_few(round_: Round, voted: int | None) -> bool:
-    """`voted`: None where the time was not extended."""
+    """Return whether `voted` is below the minimum turnout.
+
+    `voted` is None, giving False, if voting was not extended.
+    """
     return voted is not None and not rules.enough(voted, round_.roll_size, round_.min_turnout)
 
 
 def lines(round_: Round) -> list[Line]:
-    """Every pile of a closed round that is not opened yet, now."""
+    """Compute the current expected and actual count of each pile, for a closed round that is not yet decrypted."""
     marks = queries.turnout(round_.id)
     on_paper = marks.pop("paper", 0)
     query = select(func.count()).select_from(SealedBallot).where(SealedBallot.round_id == round_.id)
@@ -53,44 +58,44 @@ def lines(round_: Round) -> list[Line]:
 
 
 def none_valid(round_: Round, found: Sequence[Line]) -> bool:
-    """Whether these piles hold nothing but invalid paper. A sealed ballot is always valid."""
+    """Return whether the round has no valid ballot: none sealed (those are always valid) and no valid paper."""
     sealed = any(line.actual for line in found if line.pile == "sealed")
     return not sealed and not paper_queries.entered(round_.id).valid
 
 
 def account(round_id: int) -> list[Line]:
-    """Every pile as it was when the round was reconciled; empty before."""
+    """Return each pile's counts as stored at reconciliation; empty before it."""
     query = select(RoundAccount).where(RoundAccount.round_id == round_id).order_by(RoundAccount.pile.desc())
     return [Line(row.pile, row.expected, row.actual) for row in db.session.scalars(query)]
 
 
 def in_force(round_id: int) -> Sequence[RoundDifference]:
-    """The differences as last found."""
+    """Return the round's current differences, excluding superseded ones."""
     return known([round_id])[round_id]
 
 
 def first_due(round_id: int) -> datetime | None:
-    """Until when the first difference found was to be explained: later ones get no more time."""
+    """Return the deadline of the round's first difference, or None. Later differences get no extra time."""
     return db.session.scalar(
         select(func.min(RoundDifference.due_at)).where(RoundDifference.round_id == round_id)
     )
 
 
 def last_due(round_id: int) -> datetime | None:
-    """The same, with the days that outages took."""
+    """Return the round's latest explanation deadline, including outage extensions, or None."""
     return db.session.scalar(
         select(func.max(RoundDifference.due_at)).where(RoundDifference.round_id == round_id)
     )
 
 
 def first_found(round_id: int) -> RoundDifference:
-    """The difference with which the time to explain began."""
+    """Return the round's first difference, which started the period for explaining."""
     query = select(RoundDifference).where(RoundDifference.round_id == round_id)
     return db.session.scalars(query.order_by(RoundDifference.id).limit(1)).one()
 
 
 def was_overdue(round_id: int) -> bool:
-    """Whether it was disclosed that a difference went unexplained: then the round may only be voided."""
+    """Return whether a difference was published as overdue; the round can then only be voided."""
     return bool(db.session.scalar(select(_overdue(round_id))))
 
 
@@ -99,29 +104,29 @@ def _overdue(round_id: object) -> Exists:
 
 
 def same(rows: Sequence[RoundDifference], found: Sequence[Line]) -> bool:
-    """Whether the differences in force are those found now."""
+    """Return whether the recorded differences `rows` match the differing piles in `found`."""
     kept = {(row.pile, row.expected, row.actual) for row in rows}
     return kept == {(line.pile, line.expected, line.actual) for line in differing(found)}
 
 
 def explained(rows: Sequence[RoundDifference]) -> bool:
-    """Whether each is explained in writing."""
+    """Return whether every difference in `rows` has a written explanation; True if there are none."""
     return all(row.explained_at is not None for row in rows)
 
 
 def proof(round_id: int) -> RoundProof | None:
-    """Whether the difference could change a winner, once that is known."""
+    """Return the stored verdict on whether the round's difference could change a winner, or None."""
     return db.session.get(RoundProof, round_id)
 
 
 def could_change(round_: Round) -> bool:
-    """Whether a difference could change a winner, or that is not excluded."""
+    """Return whether the stored verdict says that a difference could change a winner, or cannot rule it out."""
     judged = proof(round_.id)
     return judged is not None and judged.could
 
 
 def may_be_adopted(round_: Round) -> bool:
-    """No difference, or one that is proven to change no winner; and none that went unexplained."""
+    """Return whether the result may be adopted: no difference was overdue, and any difference is proven harmless."""
     if was_overdue(round_.id):
         return False
     if not differing(account(round_.id)):
@@ -130,16 +135,18 @@ def may_be_adopted(round_: Round) -> bool:
     return judged is not None and not judged.could
 
 
-# -- times -----------------------------------------------------------------------------------------------
+# Deadlines
 
 
 def entering_until(round_: Round) -> datetime:
-    """Until when paper is entered."""
+    """Return the deadline for entering the round's paper ballots."""
     return paper_entry_queries.deadline(round_)
 
 
 def sheets_awaited(round_: Round, now: datetime) -> bool:
-    """Whether blank sheets that are out still have time to come back: that for entering, unless it was ended."""
+    """Return whether outstanding blank sheets may still be returned: entry is unfinished and its deadline has not
+    passed.
+    """
     return (
         paper_queries.account(round_.id).missing > 0
         and paper_queries.finish(round_.id) is None
@@ -149,29 +156,29 @@ def sheets_awaited(round_: Round, now: datetime) -> bool:
 
 
 def explaining_until(now: datetime) -> datetime:
-    """Until when a difference found now is explained."""
+    """Return the deadline for explaining a difference found now."""
     return places.due_after(now, EXPLAIN_DAYS)
 
 
 def reminded_at(until: datetime, working_days: Calendar) -> datetime:
-    """When who holds it up is reminded."""
+    """Return when to send the reminder for the deadline `until`: `REMIND_DAYS` working days earlier."""
     return take_working_days(until - timedelta.resolution, REMIND_DAYS, working_days)
 
 
-# -- what the clock and desks look for -------------------------------------------------------------------
+# Queries for the scheduler and task lists
 
 
 class Entering(NamedTuple):
-    """A closed round that is not reconciled yet, as far as the clock asks."""
+    """A closed round awaiting reconciliation, with the flags the scheduler needs."""
 
     round: Round
     too_few: bool
     ready: bool
-    """As `too_few` and `paper.queries.ready` say of one."""
+    """The result of `paper.queries.ready` for the round."""
 
 
 def entering() -> list[Entering]:
-    """Every such round: one statement, which counts marks only where the time was extended."""
+    """Return the closed rounds awaiting reconciliation, in one query that counts marks only for extended rounds."""
     marks = select(func.count()).where(RollMark.round_id == Round.id).correlate(Round).scalar_subquery()
     voted = case((Round.extended_from.is_not(None), marks))
     ready = or_(
@@ -186,7 +193,7 @@ def entering() -> list[Entering]:
 
 
 def known(round_ids: Collection[int]) -> dict[int, list[RoundDifference]]:
-    """The differences in force of several rounds: one statement, none without rounds."""
+    """Return the current differences by round id, in at most one query."""
     found: dict[int, list[RoundDifference]] = {round_id: [] for round_id in round_ids}
     query = select(RoundDifference).where(
         RoundDifference.round_id.in_(round_ids), RoundDifference.superseded_at.is_(None)
@@ -197,7 +204,7 @@ def known(round_ids: Collection[int]) -> dict[int, list[RoundDifference]]:
 
 
 def unproven() -> Sequence[Round]:
-    """Counted rounds with a difference that nobody judged yet."""
+    """Return the counted rounds that have a difference but no verdict on its effect."""
     query = select(Round).where(
         Round.state == "counted", _differs(), ~exists().where(RoundProof.round_id == Round.id)
     )
@@ -205,13 +212,15 @@ def unproven() -> Sequence[Round]:
 
 
 def held() -> Sequence[tuple[Round, int]]:
-    """Rounds that may only be voided and whose motion does not wait, with how many were moved before."""
+    """Return (round, number of earlier motions) for rounds that can only be voided and have no pending motion."""
     could = exists().where(RoundProof.round_id == Round.id, RoundProof.could)
     return _unmoved(Round.state.in_(("entering", "counted")), or_(could, _overdue(Round.id)))
 
 
 def keyless(now: datetime) -> Sequence[tuple[Round, int]]:
-    """The same of rounds past their closing minute whose key is lost."""
+    """Return (round, number of earlier motions) for rounds past closing with a lost key and no pending motion to
+    void.
+    """
     over = _unmoved(Round.state.in_(("open", "entering", "reconciled")), Round.closes_at <= now)
     return [(round_, moved) for round_, moved in over if keys.is_lost(round_)]
 
@@ -222,11 +231,11 @@ MOVED_FOR_KEY = Round.state.in_(rules.RUNNING) & exists().where(
     VoidRequest.by_id.is_(None),
     VoidRequest.ground == "key",
 )
-"""The program's motion to void the round for its lost key waits."""
+"""Condition: the system's motion to void the round for a lost key is pending."""
 
 
 def key_found() -> Sequence[Round]:
-    """Those of them whose key is back, or needed no more."""
+    """Return the rounds with a pending lost-key motion whose key is back or no longer needed."""
     moved = db.session.scalars(select(Round).where(MOVED_FOR_KEY).order_by(Round.id)).all()
     return [round_ for round_ in moved if not keys.is_lost(round_)]
 
@@ -239,7 +248,7 @@ def _unmoved(*which: ColumnElement[bool]) -> Sequence[tuple[Round, int]]:
 
 
 def unexplained() -> Sequence[RoundDifference]:
-    """Differences in force that nobody explained, of rounds that still wait."""
+    """Return the current differences that are neither explained nor overdue, in rounds awaiting reconciliation."""
     query = (
         select(RoundDifference)
         .join(Round, Round.id == RoundDifference.round_id)
@@ -252,7 +261,7 @@ def unexplained() -> Sequence[RoundDifference]:
 
 
 def to_explain() -> dict[Round, datetime]:
-    """Rounds whose differences wait for an explanation, and until when: one statement."""
+    """Map each round with an unexplained difference to its deadline. One query."""
     return {row[0]: row[1] for row in db.session.execute(*_to_explain())}
 
 

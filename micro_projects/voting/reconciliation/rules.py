@@ -1,4 +1,4 @@
-"""Reconciling by the rules: which counts must be equal, what a difference waits for, when a result may stand: pure."""
+"""Pure rules for reconciliation: the counts that must match, deadlines and errors."""
 
 from __future__ import annotations
 
@@ -8,16 +8,18 @@ from dataclasses import dataclass
 from micro_projects.kernel.refusal import N_, Refusal
 
 EXPLAIN_DAYS = 3
-"""Working days within which a difference is explained in writing (5-voting: Paper)."""
+"""Working days allowed for explaining a difference in writing."""
 REMIND_DAYS = 1
-"""Working days before the end of a period at which who holds it up is reminded."""
+"""Working days before a deadline at which a reminder is sent."""
 
 PILES = {
     "sealed": N_("网上、投票点和投票码投出的选票"),
     "paper": N_("投进票箱的纸质选票"),
     "sheets": N_("发出的空白选票"),
 }
-"""What is reconciled by itself: `sealed` and `paper` ballots with their marks on the roll, `sheets` with their ends."""
+"""The *piles*, each reconciled separately: `sealed` and `paper` ballots against their roll marks, and `sheets`
+handed out against those accounted for.
+"""
 EXPECTED = {
     "sealed": N_("名册上登记已投"),
     "paper": N_("名册上登记已交"),
@@ -29,7 +31,7 @@ ACTUAL = {
     "sheets": N_("已投、写坏、退回合计"),
 }
 STEPS = {"entering": N_("录入纸质选票"), "explaining": N_("说明票数差异")}
-"""What can be overdue between closing and the count."""
+"""Labels of the steps that can be overdue between closing and the count."""
 
 TOO_LATE = Refusal(
     "too_late_to_explain",
@@ -64,7 +66,7 @@ NO_PROOF_NEEDED = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """One pile: how many there must be, and how many there are."""
+    """One pile's expected and actual count."""
 
     pile: str
     expected: int
@@ -72,33 +74,33 @@ class Line:
 
     @property
     def missing(self) -> int:
-        """How many are not there."""
+        """The shortfall against the expected count, or 0."""
         return max(0, self.expected - self.actual)
 
     @property
     def surplus(self) -> int:
-        """How many are there without a reason."""
+        """The excess over the expected count, or 0."""
         return max(0, self.actual - self.expected)
 
     @property
     def differs(self) -> bool:
-        """Whether the two are not equal."""
+        """Whether the actual count differs from the expected one."""
         return self.expected != self.actual
 
 
 def differing(lines: Collection[Line]) -> list[Line]:
-    """Those that differ."""
+    """Return the piles whose actual count differs from the expected one."""
     return [line for line in lines if line.differs]
 
 
 def in_question(lines: Collection[Line]) -> tuple[int, int]:
-    """How many ballots may be missing from the count, and how many in it may be surplus, at most.
+    """Return upper bounds (missing, surplus) on the ballots absent from, or wrongly included in, the count.
 
-    A sheet that nobody accounts for may have been a ballot that never arrived, so it counts as one.
+    A sheet that is unaccounted for counts as a missing ballot.
     """
     return sum(line.missing for line in lines), sum(line.surplus for line in lines)
 
 
 def figures(line: Line) -> dict[str, str | int]:
-    """A pile as it is disclosed."""
+    """Return a pile's counts in their published form."""
     return {"actual": line.actual, "expected": line.expected, "pile": line.pile}

@@ -1,4 +1,4 @@
-"""Pages of reconciling: what differs and why, and the auditor's recount."""
+"""Routes for the reconciliation page and the auditor's recount."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from micro_projects.web.preview import publish
 @bp.get("/rounds/<code>/reconciliation")
 @allow("round.read")
 def reconciliation(code: str) -> Any:
-    """What was compared, what differs, the explanation, the proof."""
+    """Show the round's compared counts, differences, explanations and proof."""
     return _page(queries.round_or_404(code), None, None)
 
 
@@ -62,7 +62,7 @@ def _figures(known: Sequence[RoundDifference]) -> str:
 @bp.post("/rounds/<code>/reconciliation")
 @allow("round.explain")
 def explain(code: str) -> Any:
-    """Explain every difference in writing."""
+    """Submit the written explanation of every difference."""
     round_, by = queries.round_or_404(code), get_actor()
     form = ExplainForm.asking([row.pile for row in reconcile_pages.page(round_).known])
 
@@ -83,7 +83,7 @@ def explain(code: str) -> Any:
 @bp.get("/rounds/<code>/recount")
 @allow("round.recount")
 def recount(code: str) -> Any:
-    """Counted anew from the stored records, beside what was kept and published."""
+    """Show a recount from the stored records beside the published result."""
     round_ = queries.round_or_404(code)
     permit(get_actor(), "round.recount", round_.place_id, round_.path)
     return render_template(

@@ -1,1 +1,4 @@
-"""The result, its files, finding one's own record."""
+"""A round's result: adopting or voiding it (P12), posting it (P13), its pages and files, and lookup by receipt.
+
+Start with `actions.py`.
+"""

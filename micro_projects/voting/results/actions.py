@@ -1,4 +1,4 @@
-"""P12 and P13: the council adopts or voids, or resolves in the residents' place; the clock posts D3."""
+"""Adopt or void a round, record the council's own funding votes, and post the result notice D3 (P12, P13)."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ WITHOUT_VOTE = {
     ),
     VOIDED_FOR_GOOD: N_("%(round)s作废：%(ground)s。已经审定或者顺延的提案不变，没有提案回到待表决状态。"),
 }
-"""Instead of those, where the pack has the council resolve."""
+"""Wordings to use instead when the cycle rules have the council decide."""
 NOT_AGAIN = N_("%(voided)s%(codes)s不再表决：异议成立以后文本没有修改，不能审定。")
 VOID_ROOTS = N_("%(round)s作废前收到的选票和名册登记的指纹已公布；选票不开启，随即销毁。")
 RESULT = N_(
@@ -85,7 +85,10 @@ RESULT_WITH_OFFICE = N_(
 
 
 def adopt(by: Actor, round_: Round, now: datetime) -> None:
-    """The council's motion to adopt was carried (P12); never while a difference could change a winner."""
+    """Adopt and publish the round's result after the council's motion carried (P12).
+
+    Raises `Refused` if a count difference could change a winner or went unexplained.
+    """
     require(not reconcile_queries.could_change(round_), reconcile_rules.COULD_CHANGE)
     require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
     require(reconcile_queries.may_be_adopted(round_), reconcile_rules.NOT_SETTLED)
@@ -107,11 +110,14 @@ def _outcome(round_: Round) -> tuple[int, Money]:
     return len(funded), Money.sum(project.cost for project in funded)
 
 
-# -- the council resolves in the residents' place ----------------------------------------------------------
+# The council decides instead of the residents
 
 
 def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> None:
-    """One recorded vote of the council on one proposal: funded when carried, it fits, and none it excludes is."""
+    """Record the council's vote on one proposal; the last vote adopts the round.
+
+    The proposal is funded if the vote carried, it fits the remaining budget and its exclusive group is free.
+    """
     row = queries.on_ballot_of(proposal_id)
     require(row is not None, rules.NO_ROUND)
     assert row is not None
@@ -133,16 +139,19 @@ def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> No
 
 
 def _by_office(round_: Round) -> int:
-    """On how many of its projects the sub-district decided, too few of the council being left."""
+    """Count the round's projects that the sub-district decided because too few council members were eligible."""
     ids = [line.project.proposal_id for line in queries.result(round_.id) if line.project.proposal_id]
     return decided_in_office("proposal.resolve", ids, entries_of(round_.ref)[0].issued_at)
 
 
-# -- voiding -----------------------------------------------------------------------------------------------
+# Voiding
 
 
 def ask_void(by: Actor, round_: Round, ground: str, reason: str, now: datetime) -> VoidRequest:
-    """Move that a round be voided on a procedural ground; the council votes on it."""
+    """File a motion to void the round on a procedural ground.
+
+    Raises `Refused` if one is pending or the round is over.
+    """
     permit(by, "round.ask_void", round_.place_id, round_.path)
     require(ground in rules.GROUNDS and ground != rules.UPHELD, rules.UNKNOWN_GROUND)
     require(round_.state in rules.RUNNING and not round_.imported, rules.ROUND_OVER)
@@ -154,7 +163,7 @@ def ask_void(by: Actor, round_: Round, ground: str, reason: str, now: datetime) 
 
 
 def consent_void(by: Actor, round_: Round, request: VoidRequest, now: datetime) -> None:
-    """The district agrees that a second round of a cycle may be voided."""
+    """Record the district's consent to voiding a second round in the same cycle."""
     permit(by, "round.consent_void", round_.place_id, round_.path)
     require(request.carried is None, rules.NO_VOID_REQUEST)
     require(request.consented_at is None, rules.CONSENTED)
@@ -163,7 +172,10 @@ def consent_void(by: Actor, round_: Round, request: VoidRequest, now: datetime) 
 
 
 def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None:
-    """The council's motion to void was declared; once a result is adopted only an objection against D3 voids it."""
+    """Record the council's decision on the pending motion to void, and void the round if it carried.
+
+    Raises `Refused` once the result is adopted; only an objection against D3 can void it then.
+    """
     require(round_.state in rules.RUNNING, rules.ROUND_OVER)
     request = void_queries.open_void_request(round_.id)
     require(request is not None, rules.UNKNOWN_GROUND)
@@ -177,10 +189,11 @@ def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None
 
 
 def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
-    """Void a round: its proposals go back on the ballot, nothing sealed is ever opened (P12, or D3 upheld).
+    """Void a round and return its proposals to the ballot (P12, or an upheld D3 objection). No sealed ballot is
+    decrypted.
 
-    What the sub-district decided stays, and so does what that excludes.
-    Where many voted, the clock goes on: `fix_void`, then the sealed ballots and the key go.
+    Proposals that the sub-district has decided stay as they are, as do those they exclude. If many voted, the
+    scheduler continues with `fix_void` and then deletes the sealed ballots and the key.
     """
     enrolment.finish(round_)
     few = few_voted(round_)
@@ -207,9 +220,9 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
 
 
 def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Proposal]]:
-    """Its proposals are on the ballot again, and their authors told.
+    """Return a void round's proposals to the ballot and notify their authors.
 
-    The words in which that is disclosed, and those that end instead, for they cannot be approved.
+    Returns the message id for the log entry, and the proposals ended instead because they cannot be approved.
     """
     proposals = queries.proposals_of(round_.id)
     excluded = group_queries.excluded([one.id for one in proposals if one.state == "not_funded"])
@@ -233,9 +246,9 @@ def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Propos
 
 
 def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> None:
-    """An objection was upheld against these texts on the ballot: those that wait for the next round end.
+    """End those of `proposals`, disqualified by an upheld objection, that were waiting for a repeat round.
 
-    With the last of them ends the promise of that round, in the log and to the roll.
+    If no proposal is left, publish and announce that the round is not repeated.
     """
     frozen = in_standing_round([one.id for one in proposals])
     if waiting := [one for one in proposals if one.id not in frozen]:
@@ -257,12 +270,12 @@ def _end(by: Actor, faulty: Sequence[Proposal], now: datetime) -> None:
 
 
 def lacks_roots(round_: Round) -> bool:
-    """Whether residents could cast in it, and the roots of what they cast are not fixed."""
+    """Return whether residents could vote in the round and its Merkle roots are not yet fixed."""
     return round_.public_key is not None and round_.sealed_root is None
 
 
 def fix_void(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None) -> None:
-    """Both roots of a round that was voided while many voted, into the log. Nothing was cast since."""
+    """Fix and publish the Merkle roots of a round that was voided with too many ballots to do so at once."""
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "void" and lacks_roots(round_), rules.NOT_ROUND_YET)
     fix_roots(round_, ahead)
@@ -270,7 +283,7 @@ def fix_void(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None
     disclose_step(round_, "round.void_roots", VOID_ROOTS, now, roots(round_))
 
 
-# -- D3 ----------------------------------------------------------------------------------------------------
+# Result notice (D3)
 
 
 def post_result(
@@ -281,9 +294,9 @@ def post_result(
     supersedes: Notice | None = None,
     reason_code: str | None = None,
 ) -> Notice:
-    """P13: result, explanations, cast-vote records where there are enough, turnout by channel.
+    """Post the result notice D3 with explanations, turnout and, if there are enough, the cast-vote records (P13).
 
-    `attachments`: as `files.attachments` made them before the act; what they tell of an adopted round stays.
+    `attachments` may be precomputed by `files.attachments`, since an adopted round no longer changes.
     """
     assert round_.cycle_id is not None
     owner = db.session.get_one(SubjectRow, round_.cycle_id)

@@ -1,4 +1,4 @@
-"""What the files of a round say about it besides the count: where, when, what a ballot could say."""
+"""Descriptive metadata for a round's export files: place, dates and ballot limits."""
 
 from __future__ import annotations
 
@@ -17,19 +17,20 @@ _KEPT = frozenset(
     """description country unit district subunit instance min_length max_length min_sum_cost
     max_sum_cost min_points max_points min_sum_points max_sum_points edition language currency""".split()
 )
-"""What an imported file said that its export says again; the rest is of the count, or the city's own."""
+"""The META keys of an imported file that its export repeats; the others are derived or specific to the source city.
+"""
 _MONEY = re.compile(r"\d{1,15}(\.\d{1,2})?")
 
 
 def meta(round_: Round) -> dict[str, str]:
-    """META of an imported file, as it was read."""
+    """Return the original META of an imported round's file."""
     value: dict[str, Any] = json.loads(round_.frozen_json)
     found: dict[str, str] = value["meta"]
     return found
 
 
 def about(round_: Round) -> dict[str, str]:
-    """In Pabulib's keys."""
+    """Return the round's descriptive metadata, under Pabulib's META keys."""
     return _imported(round_) if round_.imported else _ours(round_)
 
 
@@ -58,7 +59,7 @@ def _ours(round_: Round) -> dict[str, str]:
 
 
 def _imported(round_: Round) -> dict[str, str]:
-    """What the file said, where it still says something a file may say."""
+    """Return an imported round's metadata: its file's valid values, with defaults for the rest."""
     said = {key: value for key, value in meta(round_).items() if key in _KEPT and key in META_KEYS and value}
     said = {
         key: value for key, value in said.items() if key not in WHOLE or re.fullmatch(r"-?\d{1,9}", value)

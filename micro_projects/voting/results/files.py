@@ -1,4 +1,4 @@
-"""Files of a counted round: records as CSV, Pabulib ``.pb`` and JSON that anybody can count again; the result."""
+"""Export files of a counted round: the result, and the records as CSV, Pabulib ``.pb`` or JSON for a recount."""
 
 from __future__ import annotations
 
@@ -32,18 +32,20 @@ DENIED = N_("议事会应到不足五人，由街道代为决定：不同意。"
 
 
 def records_public(round_: Round) -> bool:
-    """Whether single records are published: enough ballots that none stands for somebody."""
+    """Return whether individual cast-vote records are published: the round is counted and large enough for
+    anonymity.
+    """
     return round_.state in rules.COUNTED and (round_.ballots or 0) >= round_.records_from
 
 
 def require_records(round_: Round) -> None:
-    """Refused before counting, and where too few ballots were counted."""
+    """Raise `Refused` if the round is not counted or has too few ballots for its records to be published."""
     require(round_.state in rules.COUNTED and round_.ballots is not None, rules.NOT_COUNTED)
     require(records_public(round_), rules.TOO_FEW_RECORDS, ballots=round_.ballots, least=round_.records_from)
 
 
 def records_csv(round_: Round) -> str:
-    """One line per ballot, in the order of random ids: id, choices (and points), space separated, receipt's hash."""
+    """Return the cast-vote records as CSV, sorted by random id: id, choices, points and receipt hash."""
     require_records(round_)
     out = io.StringIO()
     rows = csv.writer(out, lineterminator="\n")
@@ -56,14 +58,19 @@ def records_csv(round_: Round) -> str:
 
 
 def records_pb(round_: Round, counted: Count | None = None) -> str:
-    """The round in Pabulib's format; `counted` where it was counted already. Refused where the format cannot say it."""
+    """Return the round as a Pabulib file, reusing `counted` if given.
+
+    Raises `Refused` if the format cannot express it.
+    """
     require_records(round_)
     cast = [Cast(id_, record_content.ballot(content)) for id_, content in queries.records(round_.id)]
     return write(counted or count_queries.counted(round_), file_about.about(round_), cast, unit=FEN)
 
 
 def round_json(round_: Round, counted: Count | None = None) -> str:
-    """The whole round: what was frozen, every record, the result. ``micro-projects tally`` counts it."""
+    """Return the round as JSON (frozen terms, every record, the result), which ``micro-projects tally`` can
+    recount.
+    """
     require_records(round_)
     records = []
     for id_, content in queries.records(round_.id):
@@ -81,7 +88,7 @@ def round_json(round_: Round, counted: Count | None = None) -> str:
 
 
 def result_json(round_: Round) -> str:
-    """The result with every explanation; without single records."""
+    """Return the result as JSON, with every explanation but no individual records."""
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
     value = {
         "round": round_.code,
@@ -112,14 +119,17 @@ def result_json(round_: Round) -> str:
 
 
 def explanations(lines: Sequence[queries.ResultRow], said: Voice) -> dict[str, str]:
-    """One plain explanation per project, by code."""
+    """Return each project's stored explanation as a paragraph, by project code."""
     kept = [line.allocation.explanation for line in lines if line.allocation]
     known = [explaining.read(text) for text in kept if text]
     return {project: said.text(told_) for project, told_ in told(known, said).items()}
 
 
 def resolved(round_: Round, lines: Sequence[queries.ResultRow], said: Voice) -> dict[str, str]:
-    """The same where the council resolved one by one. What could not be funded says so, however it voted."""
+    """Return the reason for each project's outcome in a council-decided round, by project code.
+
+    A project that could not be funded anyway gets that reason, whatever the vote.
+    """
     reasons, left = {}, round_.budget.fen
     funded_of: dict[str, str] = {}
     by_office = decided_by_office([line.project.proposal_id for line in lines if line.project.proposal_id])
@@ -141,13 +151,13 @@ def resolved(round_: Round, lines: Sequence[queries.ResultRow], said: Voice) -> 
 
 
 def voice(translate: Translate, lines: Sequence[queries.ResultRow], money: type[Money] = Money) -> Voice:
-    """How explanations speak: a language, amounts with their sign, projects by title."""
+    """Build the `Voice` for a round's explanations: its language, money format and project titles."""
     titles = {line.project.code: line.project.title for line in lines}
     return Voice(translate, lambda fen: str(money(int(fen))), titles)
 
 
 def explained(round_: Round, counted: Count) -> str:
-    """How it was counted, then each project's explanation, one per line, in Chinese: the binding text."""
+    """Return the binding Chinese explanation text: the counting method, then one line per project."""
     lines = queries.result(round_.id)
     said = voice(str, lines)
     head = how(counted, said, round_.frozen_hash.hex())
@@ -155,12 +165,12 @@ def explained(round_: Round, counted: Count) -> str:
 
 
 Attachments = dict[str, tuple[str, bytes]]
-"""Name → media type and bytes."""
+"""File name → (media type, content)."""
 ATTACHED = ("explanations", "result.json", "records.csv", "round.json", "records.pb")
 
 
 def attachments(round_: Round) -> Attachments:
-    """What goes with D3: explanations always, records where there are enough of them."""
+    """Build the files attached to D3: always the explanations, and the records if there are enough to publish."""
     if round_.ballots is None:
         lines = queries.result(round_.id)
         reasons = resolved(round_, lines, voice(str, lines))
@@ -177,21 +187,21 @@ def attachments(round_: Round) -> Attachments:
         try:
             parts["records.pb"] = ("text/plain", records_pb(round_, counted).encode())
         except Refused:
-            pass  # the format has no word for it; the CSV says the same
+            pass  # Pabulib's format cannot express this round; the CSV has the same records.
     return parts
 
 
 def attached_to(notice: Notice) -> Attachments | None:
-    """What went with an earlier D3 of a round, and is as true now, but for what is withheld; None if nothing did."""
+    """Return the unredacted result files of an earlier D3 notice for reuse, or None if it had none."""
     parts = [one for one in notices.parts(notices.entry_of(notice)) if one.name in ATTACHED]
     kept = {one.name: (one.media, one.body) for one in parts if one.body is not None}
     return kept if parts else None
 
 
 def export(round_: Round, format_: str) -> str:
-    """A counted round as ``pb``, ``csv``, ``round`` (JSON of all of it) or ``json`` (the result alone).
+    """Return a counted round as ``pb``, ``csv``, ``round`` (complete JSON) or ``json`` (result only).
 
-    Refused while that file of its notice is withheld.
+    Raises `Refused` for an unknown format, or if that file is redacted in the round's notice.
     """
     require(format_ in FORMATS, rules.NO_FORMAT, format=format_)
     noticed.require_public(round_, _PARTS[format_])
@@ -199,6 +209,6 @@ def export(round_: Round, format_: str) -> str:
 
 
 FEN = 100
-"""Of one yuan: files say amounts in the currency."""
+"""Fen per yuan; files give amounts in yuan."""
 FORMATS = {"pb": records_pb, "json": result_json, "csv": records_csv, "round": round_json}
 _PARTS = {"pb": "records.pb", "json": "result.json", "csv": "records.csv", "round": "round.json"}

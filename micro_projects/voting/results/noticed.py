@@ -1,4 +1,4 @@
-"""A round's result as its notices have it: what is withheld of their files is given out nowhere else."""
+"""A round's result notices. A file redacted there is not served anywhere else."""
 
 from __future__ import annotations
 
@@ -19,16 +19,18 @@ from micro_projects.voting.rounds.models import Round
 
 @unpacks_until("withheld")
 class Noticed(NamedTuple):
-    """The newest D3 of a round, and the names of the parts that are withheld of it or of one before it."""
+    """A round's latest D3 notice, and the names of the parts redacted in it or an earlier one."""
 
     notice: Notice | None
     withheld: set[str]
     outages: frozenset[Outage] = frozenset()
-    """Those that are not accounted for."""
+    """The outages not yet accounted for."""
 
 
 def of(round_: Round) -> Noticed:
-    """One statement; none unless the result is adopted."""
+    """Load the round's latest D3 notice and redacted parts in one query; empty, with no query, unless it is
+    adopted.
+    """
     rows = db.session.execute(*_of(round_.id)).all() if round_.state == "adopted" else []
     withheld = {name for _notice, name, _outage in rows if name}
     outages = frozenset(outage for _notice, _name, outage in rows if outage)
@@ -50,5 +52,5 @@ def _of(round_id: int) -> Select[Notice, str | None, Outage | None]:
 
 
 def require_public(round_: Round, part: str) -> None:
-    """Refused (410) while that part of its notice is withheld."""
+    """Raise `Refused` (410) if this part of the round's result notice is redacted."""
     require(part not in of(round_).withheld, WITHHELD)

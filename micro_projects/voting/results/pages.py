@@ -1,6 +1,6 @@
-"""What the result's pages show: the order, the line and the spending, or the rounds of equal shares; the reasons.
+"""View data for the result pages: ranking, spending, Equal Shares purchases and explanations.
 
-Everything comes from what was kept when the round was counted; nothing is counted here.
+Everything comes from what was stored at the count; nothing is recounted here.
 """
 
 from __future__ import annotations
@@ -27,13 +27,13 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.pages import amounts
 
 BEYOND = Fraction(5, 4)
-"""A bar that goes over its line ends a quarter further on."""
+"""A bar's full width, as a multiple of the value at its marker line."""
 _TIES: dict[str, TieRule] = {"lot": "lot", "file": "file"}
 
 
 @dataclass(frozen=True, slots=True)
 class Bar:
-    """Two lengths, one after the other, and a line; `whole` is the width of the picture."""
+    """A stacked bar with two segments and a marker `line`; `whole` is the full width."""
 
     first: Number
     second: Number
@@ -43,7 +43,10 @@ class Bar:
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """One project. `why` is its first sentence, `rest` the others; `official` what an imported file says."""
+    """One project in the result.
+
+    `why` and `rest` are its explanation; `official` is an imported file's winner flag.
+    """
 
     rank: int
     code: str
@@ -61,58 +64,58 @@ class Row:
 
     @property
     def shares(self) -> Shares | None:
-        """How it fared under equal shares."""
+        """Its Equal Shares figures, or None under other rules."""
         return self.plain.shares if self.plain else None
 
     @property
     def differs(self) -> bool:
-        """Whether an imported file says otherwise."""
+        """Whether the imported file's official result for it differs from this count."""
         return (self.official == "1") != self.funded
 
     @property
     def payers(self) -> int:
-        """How many paid for it."""
+        """The number of voters who paid towards it under Equal Shares."""
         return (self.shares.full or 0) + (self.shares.part or 0) if self.shares else 0
 
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """The result as its page shows it."""
+    """The result page's data."""
 
     rows: list[Row]
     budget: Money
     spent: Money
     threshold: Number | None
     most: Number
-    """The highest score, or the threshold if that is more: the width of the bars of scores."""
+    """The scale of the score bars: the highest score, or the threshold if that is higher."""
     unit: str
     how: str
     ties: list[str]
     agrees: bool | None
-    """Whether it equals the published winners of an imported file; None when none are given."""
+    """Whether the winners equal an imported file's official ones; None if it names none."""
     by_shares: bool = False
     rounds: list[Row] = field(default_factory=list)
-    """Under equal shares: what was bought, round after round, then what the completion added."""
+    """Under Equal Shares, the purchases in order, followed by the completion's additions."""
 
     @property
     def funded(self) -> list[Row]:
-        """In the order of the rule."""
+        """The funded projects, in the counting rule's order."""
         return [row for row in self.rows if row.funded]
 
     @property
     def unfunded(self) -> list[Row]:
-        """In the order of the rule."""
+        """The unfunded projects, in the counting rule's order."""
         return [row for row in self.rows if not row.funded]
 
 
 def amount(round_: Round) -> Callable[[Number], Money]:
-    """An exact figure in the round's money, rounded down."""
+    """Return a function that converts an exact amount to the round's `Money` type, rounding down."""
     money = amounts(round_.currency)
     return lambda value: money(int(value))
 
 
 def shown(round_: Round) -> Shown:
-    """The result, in the order of the rule."""
+    """Build the result page's data from the round's stored count."""
     lines = queries.result(round_.id)
     voice = round_files.voice(_, lines, amounts(round_.currency))
     rows = _rows(round_, lines, voice)
@@ -166,13 +169,13 @@ def _rows(round_: Round, lines: Sequence[queries.ResultRow], voice: Voice) -> li
 
 
 def _without_name(said: str, name: str) -> str:
-    """The sentence below the project's own name, which it need not say again."""
+    """Remove the project's name from the start of a sentence that is displayed below that name."""
     rest = said.removeprefix(f"“{name}”").strip()
     return said if rest == said else str(_("%(how_it_fared)s", how_it_fared=rest))
 
 
 def _plain(line: queries.ResultRow) -> Explanation | None:
-    """Its explanation, where a count made one."""
+    """Return a result row's stored explanation, or None if the council decided."""
     kept = line.allocation.explanation if line.allocation else ""
     return explaining.read(kept) if kept else None
 
@@ -184,8 +187,11 @@ def _url(line: queries.ResultRow) -> str:
 
 
 def _bar(round_: Round, plain: Explanation | None, before: int, cost: int, funded: bool) -> Bar | None:
-    """For a funded project, or one whose turn came: what was spent before, its cost, the budget. For one that
-    its supporters could not buy: what they had left, what they had paid elsewhere, its cost."""
+    """Return a project's bar chart, or None if it has none.
+
+    If it was funded or too expensive: earlier spending and its cost, against the budget. If unfunded under Equal
+    Shares: its supporters' leftover and spent money, against its cost.
+    """
     shares = plain.shares if plain else None
     if shares is not None and not funded:
         left = shares.money if shares.left is None else shares.left
@@ -202,14 +208,14 @@ def _unit(round_: Round) -> str:
 
 
 def _ties(known: Sequence[Explanation], voice: Voice, by_shares: bool) -> list[str]:
-    """Every tie that mattered, with both orders."""
+    """Return a sentence for each tie that affected the winners."""
     return [
         tie_sentence(tie, None if by_shares else plain.form, voice) for plain in known for tie in plain.ties
     ]
 
 
 def _how(round_: Round, known: Sequence[Explanation], voice: Voice) -> str:
-    """The rule in words, its variant, the tie rule and the fingerprint of what was counted."""
+    """Describe the round's counting rule, tie-breaking and frozen hash; empty if no ballots were counted."""
     if round_.ballots is None or not known:
         return ""
     first = known[0]
@@ -226,23 +232,23 @@ def _how(round_: Round, known: Sequence[Explanation], voice: Voice) -> str:
     return how(by, voice, round_.frozen_hash.hex())
 
 
-# -- one project -----------------------------------------------------------------------------------------------
+# One project's page
 
 
 @dataclass(frozen=True, slots=True)
 class One:
-    """One project's reasons in full."""
+    """The data for one project's detailed explanation page."""
 
     row: Row
     rounds: list[dict[str, Any]]
-    """Under equal shares: per round who was bought, with its effective votes, and the project's own."""
+    """Under Equal Shares, each purchase with its effective votes and this project's."""
     money: list[dict[str, Any]]
-    """What its supporters paid for what, and what they had left."""
+    """What its supporters paid for each project, and what they had left."""
     together: Money | None
 
 
 def one(round_: Round, number: int) -> One:
-    """The project in place `number` of the result; refused when there is none."""
+    """Build the detailed explanation of the project ranked `number`. Raises `Refused` (404) if there is none."""
     all_ = shown(round_)
     row = require_found(next((row for row in all_.rows if row.rank == number), None), rules.NO_PLACE)
     return One(row, _course(all_, row), *_money(round_, all_, row))

@@ -1,4 +1,4 @@
-"""Reading one record by its receipt, and where somebody's ballots are recorded. Never what a person voted."""
+"""Queries for a cast-vote record by receipt, and for the rounds a person voted in. Never for how a person voted."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from micro_projects.voting.rounds.models import CastVoteRecord, Round, RoundVote
 
 
 def record(round_id: int, receipt: str) -> tuple[str, str] | None:
-    """The record (id, content) that carries this hash."""
+    """Return (id, content) of the round's cast-vote record with this receipt hash, or None."""
     query = select(CastVoteRecord.id, CastVoteRecord.content).where(
         CastVoteRecord.round_id == round_id, CastVoteRecord.content.contains(f'"receipt":"{receipt}"')
     )
@@ -24,7 +24,7 @@ def record(round_id: int, receipt: str) -> tuple[str, str] | None:
 
 
 class Recorded(NamedTuple):
-    """A round somebody may vote in, and by which channel a ballot is recorded in their name, if one is."""
+    """A round in which a person may vote, with the channel of their recorded ballot, or None."""
 
     round: Round
     place: str
@@ -32,7 +32,7 @@ class Recorded(NamedTuple):
 
 
 def recorded(person_id: int) -> Sequence[Recorded]:
-    """Every round on whose frozen roll a person stands, newest first. One statement."""
+    """Return the latest 100 rounds with this person on the frozen roll, and whether they voted. One query."""
     query = (
         select(Round, Place.name, channel_of(Round.id, RoundVoter.entry_id))
         .join(RoundVoter, RoundVoter.round_id == Round.id)

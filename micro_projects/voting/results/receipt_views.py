@@ -1,7 +1,7 @@
-"""Finding one's own record by its receipt, and whether a ballot is recorded in one's name.
+"""Routes for finding a cast-vote record by its receipt, and for listing the rounds a user has voted in.
 
-The code is never in an address, a log or a table. With scripts it does not even leave the reader's device: the page
-looks it up in the published records itself (static/js/find_ballot.js).
+The receipt code never appears in a URL, a log or a table. With JavaScript it does not leave the device: the page
+searches the published records itself (static/js/find_ballot.js).
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from micro_projects.web.forms import Form, at_most, required
 
 
 class FindForm(Form):
-    """A receipt: its code, and the word its voter added."""
+    """A receipt code and the voter's optional check word."""
 
     code = StringField(_l("回执码"), validators=[required(), at_most(80)])
     word = StringField(
@@ -43,14 +43,14 @@ class FindForm(Form):
 @bp.get("/rounds/<code>/find")
 @allow("round.read")
 def find(code: str) -> Any:
-    """Whoever has a receipt finds its record; nobody signs in for it."""
+    """Show the page for finding a cast-vote record by its receipt. No sign-in is needed."""
     return _page(queries.round_or_404(code), FindForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/find")
 @allow("round.read")
 def look_up(code: str) -> Any:
-    """The same without scripts."""
+    """Look up a cast-vote record by receipt on the server, for browsers without JavaScript."""
     round_, form = queries.round_or_404(code), FindForm()
     if not form.validate():
         return _page(round_, form, None, 422)
@@ -62,7 +62,7 @@ def look_up(code: str) -> Any:
 
 
 def _shown(round_: Round, found: tuple[str, str] | None) -> dict[str, Any]:
-    """The record as it was counted, or that there is none."""
+    """Return the template data for a found record; its id is empty if none was found."""
     if found is None:
         return {"id": "", "lines": []}
     id_, content = found
@@ -100,7 +100,7 @@ def _page(
 @bp.get("/rounds/mine")
 @allow("round.mine")
 def mine() -> Any:
-    """In which rounds a ballot is recorded in one's name: yes or no and the channel, never what it says."""
+    """List the user's rounds, with whether and by which channel a ballot is recorded. Never shows its content."""
     every = receipt_queries.recorded(get_actor().id)
     rows = [
         {
@@ -127,7 +127,7 @@ def _recorded(one: receipt_queries.Recorded) -> str:
 
 
 def panel(round_: Round, actor: Actor | None, now: Any) -> Markup | None:
-    """On a round's page: where one's own ballot can be looked for."""
+    """Render the round page's links for checking one's own ballot, or return None if none applies."""
     if round_.imported or round_.resolve_by != "residents" or round_.state == "frozen":
         return None
     void = round_.state == "void"

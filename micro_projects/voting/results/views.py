@@ -1,4 +1,4 @@
-"""The result of a round and its files."""
+"""Routes for a round's result pages and export files."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from micro_projects.web.downloads import save_as
 @bp.get("/rounds/<code>/result")
 @allow("round.read")
 def result(code: str) -> Any:
-    """The result, with one explanation per project."""
+    """Show the round's result, with an explanation for each project."""
     round_ = queries.round_or_404(code)
     by_channel = queries.turnout(round_.id)
     counted = round_.state in rules.COUNTED
@@ -58,7 +58,7 @@ def result(code: str) -> Any:
 @bp.get("/rounds/<code>/result/<int:number>")
 @allow("round.read")
 def why(code: str, number: int) -> Any:
-    """Why one project is funded or not, in full."""
+    """Show the detailed explanation for the project ranked `number`."""
     round_ = queries.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
     noticed.require_public(round_, "explanations")
@@ -72,21 +72,21 @@ def why(code: str, number: int) -> Any:
 @bp.get("/rounds/<code>/records.csv")
 @allow("round.read")
 def records_csv(code: str) -> Any:
-    """Cast-vote records of a counted round."""
+    """Download a counted round's cast-vote records as CSV."""
     return _file(round_files.records_csv(_with(code, "records.csv")), "text/csv", f"{code}.csv")
 
 
 @bp.get("/rounds/<code>/records.pb")
 @allow("round.read")
 def records_pb(code: str) -> Any:
-    """The counted round in Pabulib's format."""
+    """Download a counted round in Pabulib's format."""
     return _counted_anew(_with(code, "records.pb"), round_files.records_pb, "text/plain", f"{code}.pb")
 
 
 @bp.get("/rounds/<code>/round.json")
 @allow("round.read")
 def round_json(code: str) -> Any:
-    """What was frozen, every record and the result, to count again with ``micro-projects tally``."""
+    """Download the complete round as JSON, for recounting with ``micro-projects tally``."""
     return _counted_anew(
         _with(code, "round.json"), round_files.round_json, "application/json", f"{code}.round.json"
     )
@@ -95,19 +95,19 @@ def round_json(code: str) -> Any:
 @bp.get("/rounds/<code>/result.json")
 @allow("round.read")
 def result_json(code: str) -> Any:
-    """The result for machines."""
+    """Download the round's result as JSON."""
     return _file(round_files.result_json(_with(code, "result.json")), "application/json", f"{code}.json")
 
 
 def _with(code: str, part: str) -> Round:
-    """The round of a code, unless that file of its notice is withheld."""
+    """Return the round with this code. Raises `Refused` (410) if the file `part` is redacted in its notice."""
     round_ = queries.round_or_404(code)
     noticed.require_public(round_, part)
     return round_
 
 
 def _counted_anew(round_: Round, made: Callable[[Round], str], media: str, name: str) -> Response:
-    """A file for which the round is counted again: for few at once."""
+    """Return a download whose generation recounts the round, under the concurrency limit."""
     round_files.require_records(round_)
     with concurrency_limit.acquire_slot():
         return _file(made(round_), media, name)

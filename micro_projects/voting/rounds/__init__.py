@@ -1,1 +1,5 @@
-"""A round itself: its tables, course, rules, and casting into it."""
+"""The core of a voting round: models, state machine, frozen roll, keys and casting.
+
+Casting writes a *roll mark* (that the voter voted) and a *sealed* (encrypted) ballot; after closing, ballots are
+*opened* (decrypted) into anonymous cast-vote records. Start with `models.py` and `rules.py`, then `casting.py`.
+"""

@@ -1,4 +1,4 @@
-"""A round's course by the clock, and casting a ballot (P10–P11, 5-voting: late, double, concurrent)."""
+"""Cast web ballots, and open, extend and close a round from the scheduler (P10–P11)."""
 
 from __future__ import annotations
 
@@ -47,15 +47,17 @@ EXTENDED_FOR_NONE = N_("%(round)s到截止时没有人投票，延长一次，�
 MADE_UP = N_("%(round)s投票期间系统曾无法访问，补足耽误的天数，到%(closes)s截止。")
 CLOSED = N_("%(round)s投票截止：名册%(roll)d人，%(voted)d人投票。选票和名册登记的指纹已在开启之前公布。")
 FEW = 500
-"""Ballots that an act hashes and deletes beside all else that it does."""
+"""The most ballots that a transaction hashes and deletes alongside its other work."""
 
 
 def cast(
     by: Actor, round_: Round | Casting, ballot: Ballot, word: str, now: datetime, *, sheet: str = ""
 ) -> receipts.Receipt | None:
-    """One voter's ballot on the web; casting again replaces it (invariant 4). Run it in ``act(shared=True)``.
+    """Cast a signed-in voter's ballot, replacing any earlier one (invariant 4), and return the receipt if there is
+    one.
 
-    `now` was read with the lock held, so a ballot is in time exactly when it got the lock before closing.
+    Call within ``begin_write(shared=True)``. `now` is read under the lock, so a ballot is in time exactly if it got
+    the lock before closing.
     """
     permit(by, "ballot.cast", round_.place_id, round_.path)
     mine = queries.mine_of(round_.id, by.id)
@@ -66,7 +68,7 @@ def cast(
 
 
 class Sent(NamedTuple):
-    """A ballot as it was sent: by whom, to which round, and how it reads in that round's form."""
+    """A submitted web ballot awaiting a batch. `read` parses it for the round's ballot form."""
 
     by: Actor
     code: str
@@ -74,11 +76,13 @@ class Sent(NamedTuple):
     word: str
     sheet: str
     epoch: int | None = None
-    """Of their sign-in, where nobody has asked yet whether it still holds."""
+    """The session epoch, if the sign-in has yet to be verified."""
 
 
 def cast_all(sent: Sequence[Sent], now: datetime) -> list[receipts.Receipt | Refused | None]:
-    """What `cast` does, for all who wait, with as many statements as for one: each one's receipt or refusal."""
+    """Cast a batch of web ballots with as few queries as one; return a receipt, None or `Refused` for each, in
+    order.
+    """
     rounds = {code: queries.casting_of(code) for code in {one.code for one in sent}}
     voters = {
         code: with_epochs(round_.id, {one.by.id for one in sent if one.code == code})
@@ -108,7 +112,7 @@ def cast_all(sent: Sequence[Sent], now: datetime) -> list[receipts.Receipt | Ref
 
 
 def open_round(by: Actor, round_: Round, now: datetime) -> None:
-    """At the opening minute (P10)."""
+    """Open a frozen round for voting, then publish and announce it (P10). Late key trustees delay its closing."""
     permit(by, "round.run", round_.place_id, round_.path)
     require(now >= round_.opens_at, rules.NOT_OPEN_YET, opens=round_.opens_at)
     require(keeper_queries.may_open(round_), NOT_KEPT_YET)
@@ -120,9 +124,9 @@ def open_round(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None) -> None:
-    """At the closing minute: extended for outages, then once when too few voted; else closed, both roots logged.
+    """Close the round and publish both Merkle roots, or extend it: first for outages, then once for low turnout.
 
-    `ahead`: as `roots.figure` found them before the act.
+    `ahead` is the result of `roots.figure`, computed before the transaction.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     require(now >= round_.closes_at, rules.NOT_ROUND_YET)
@@ -137,7 +141,7 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
         notifications.leave_box_shut(round_, now)
         return
     if round_.extended_from is None and not rules.enough(voted, round_.roll_size, round_.min_turnout):
-        require_due(not keys.is_lost(round_))  # until it is voided, or its key is found
+        require_due(not keys.is_lost(round_))  # Wait until the round is voided or its key is found.
         round_.extended_from = round_.closes_at
         round_.closes_at = rules.extended_until(round_.closes_at, round_.extension_days, now)
         journal.write_audit_entry(by, "round.extend", round_.ref, now, **facts)
@@ -151,32 +155,32 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
 
 
 def fix_roots(round_: Round, ahead: Roots | None = None) -> None:
-    """Keep the roots of roll marks and sealed ballots, before anything is opened."""
+    """Store the Merkle roots of the roll marks and the sealed ballots, before any ballot is decrypted."""
     found = still(round_, ahead)
     round_.mark_root, round_.sealed_root = found.marks, found.ballots
     db.session.flush()
 
 
 def roots(round_: Round) -> dict[str, str]:
-    """Both, as they are disclosed."""
+    """Return the round's two Merkle roots in hex, for publication."""
     assert round_.mark_root is not None
     assert round_.sealed_root is not None
     return {"mark_root": round_.mark_root.hex(), "sealed_root": round_.sealed_root.hex()}
 
 
 def enter(by: Actor, round_: Round, now: datetime) -> None:
-    """After closing: the time for entering paper handed in before (none in a web-only round)."""
+    """Move a closed round to the state in which paper ballots, if any, are entered."""
     permit(by, "round.run", round_.place_id, round_.path)
     journal.apply_transition(round_, MACHINE, "enter", by=by, at=now)
 
 
 def few_voted(round_: Round) -> bool:
-    """Whether the act that ends a round unopened also does away with its ballots; else the clock does."""
+    """Return whether at most `FEW` voted, so that ending the round can delete its ballots without the scheduler."""
     return sum(queries.turnout(round_.id).values()) <= FEW
 
 
 def drop_sealed(round_: Round) -> None:
-    """Sealed ballots go once they were opened, or will never be."""
+    """Delete all the round's sealed ballots, once they have been decrypted or never will be."""
     db.session.flush()
     db.session.execute(delete(SealedBallot).where(SealedBallot.round_id == round_.id))
 
@@ -190,7 +194,10 @@ def disclose_step(
     /,
     **facts: Any,
 ) -> None:
-    """Disclose one step of a round: the sentence, and the same figures for machines (`machine`: codes instead)."""
+    """Write a public log entry about the round: the message `msgid` filled from `facts`, and the facts as data.
+
+    `machine` adds to or overrides the machine-readable facts.
+    """
     shown = {name: value for name, value in facts.items() if not isinstance(value, dict)}
     msgid = IN_HOUSEHOLDS.get(msgid, msgid) if round_.unit == "household" else msgid
     plain = {name: _plain(value) for name, value in facts.items()}
@@ -204,7 +211,7 @@ def disclose_step(
 
 
 def _plain(value: Any) -> Any:
-    """An instant as ISO text, money as fen."""
+    """Convert a fact for the log: a datetime to ISO text and money to fen."""
     if isinstance(value, Money):
         return value.fen
     return value.isoformat() if isinstance(value, datetime) else value

@@ -1,6 +1,6 @@
-"""What a ballot may say, by its form (5-voting: Ballot forms): pure.
+"""Pure validation of a ballot against its form.
 
-A form is one function in `FORMS`; what it returns is the ballot as it is sealed, so equal choices are equal bytes.
+Each form is a function in `FORMS` that returns the normalised ballot, so equal choices serialise to equal bytes.
 """
 
 from __future__ import annotations
@@ -56,9 +56,10 @@ LONG_WORD = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """What is frozen about a ballot. `costs`: code → fen of what may be chosen. `most`: how many may be chosen.
+    """The frozen limits on a ballot.
 
-    `points`: how many may be given in all (form ``points``). `budget` in fen (form ``budgeted``).
+    `costs`: project code → fen. `most`: the maximum number of choices. `points`: the total points allowed (form
+    ``points``). `budget`: in fen (form ``budgeted``).
     """
 
     form: str
@@ -69,7 +70,10 @@ class Terms:
 
 
 def require_ballot(terms: Terms, ballot: Ballot) -> Ballot:
-    """`ballot` in its one form; refused when the form does not allow it."""
+    """Validate a ballot against the round's terms and return it normalised.
+
+    Raises `Refused` (422) if it is invalid.
+    """
     require(ballot.projects, NOTHING_CHOSEN)
     require(terms.costs.keys() >= set(ballot.projects), NOT_ON_BALLOT)
     return FORMS[terms.form](terms, ballot)
@@ -106,7 +110,10 @@ def _points(terms: Terms, ballot: Ballot) -> Ballot:
 
 
 def ranked_as_typed(typed: Mapping[str, str]) -> Ballot:
-    """The ballot of places typed beside projects (code → text, empty: not chosen); a gap between places is no fault."""
+    """Build a ranked ballot from project code → typed rank, skipping blanks and allowing gaps.
+
+    Raises `Refused` for an invalid or repeated rank.
+    """
     places = {code: _number(text) for code, text in typed.items() if text.strip()}
     wrong = [typed[code] for code, place in places.items() if not place]
     require(not wrong, WRONG_PLACE, typed=wrong[0].strip()[:20] if wrong else "")
@@ -115,24 +122,24 @@ def ranked_as_typed(typed: Mapping[str, str]) -> Ballot:
 
 
 def points_as_typed(typed: Mapping[str, str]) -> Ballot:
-    """The ballot of points typed beside projects (code → text, empty: none)."""
+    """Build a points ballot from project code → typed points, skipping blanks. Raises `Refused` for a non-integer."""
     given = {code: _number(text) for code, text in typed.items() if text.strip()}
     require(None not in given.values(), WRONG_POINTS)
     return Ballot(tuple(given), tuple(points or 0 for points in given.values()))
 
 
 def _number(text: str) -> int | None:
-    """A whole number as people type it (full-width digits too); None when it is none."""
+    """Parse a typed non-negative integer, including full-width digits; None if it is not one."""
     plain = text.strip()
     return int(plain) if plain.isdecimal() and len(plain) <= _DIGITS else None
 
 
 _DIGITS = 9
-"""More digits than any place or points have."""
+"""Maximum length of a typed rank or number of points."""
 
 Form = Callable[[Terms, Ballot], Ballot]
 
 FORMS: Mapping[str, Form] = MappingProxyType(
     {"approval": _approval, "budgeted": _budgeted, "ranked": _ranked, "points": _points}
 )
-"""Approval (up to `most`), budgeted approval (any, within the budget), ranked (up to `most`, in order), points."""
+"""The validator for each form: approval (up to `most`), budgeted approval, ranked (up to `most`) and points."""

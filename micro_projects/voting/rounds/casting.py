@@ -1,7 +1,7 @@
-"""Putting one voter's ballot into the round, whatever the channel: one row each, by constraint (invariant 4).
+"""Store a voter's ballot from any channel. A constraint allows one row per voter (invariant 4).
 
-Every channel ends here: the web and the tablet of a booth through `put_ballot`, a paper's stub through `hand_in`.
-The round's lock is held, `now` was read with it, and the caller has permitted the act and found the voter.
+Electronic ballots go through `put_ballot` and paper ones through `hand_in`. The caller holds the lock, has read
+`now` under it, has checked permission and has identified the voter.
 """
 
 from __future__ import annotations
@@ -37,10 +37,10 @@ def put_ballot(
     *,
     sheet: str = "",
 ) -> receipts.Receipt | None:
-    """Seal `ballot` as the voter's; it replaces what they cast before. The receipt, where the round gives any.
+    """Encrypt and store the voter's ballot, replacing any earlier one; return the receipt if the round gives any.
 
-    `word` is the voter's own, so that no two voters can be shown the same record. `sheet` is the page that the ballot
-    was sent from: sent twice from there, it has one receipt.
+    `word` is the voter's check word, which prevents showing two voters the same record. `sheet` is the review
+    page's token: submitting that page twice gives the same receipt.
     """
     sealed = seal(round_, queries.mine(round_.id, entry_id), channel, ballot, word, now, sheet=sheet)
     write([sealed])
@@ -48,7 +48,7 @@ def put_ballot(
 
 
 class Sealed(NamedTuple):
-    """A ballot that may be written: whose, by which channel, and its receipt."""
+    """An encrypted ballot ready to be written, with its voter, channel and receipt."""
 
     round_id: int
     entry_id: int
@@ -68,7 +68,10 @@ def seal(
     *,
     sheet: str = "",
 ) -> Sealed:
-    """The same for somebody whose place in the round was just read, without writing it; refused when it may not be."""
+    """Validate and encrypt a ballot for the voter `mine`, without writing it.
+
+    Raises `Refused` if it cannot be cast.
+    """
     entry_id = _permitted(round_, mine, channel, now)
     named = ballot_rules.require_ballot(queries.terms(round_), ballot)
     receipt = receipts.new(word, _repeated(round_.id, entry_id, sheet)) if round_.receipts else None
@@ -82,9 +85,9 @@ def seal(
 
 
 def write(ballots: Iterable[Sealed]) -> None:
-    """Mark the voters and put their ballots in, each in place of an earlier one; of one voter's the last stays.
+    """Write the roll marks and sealed ballots, replacing earlier ones; for a repeated voter, the last wins.
 
-    Always in the voters' order, so that nobody waits for somebody who waits for them.
+    Rows are written in voter order to avoid deadlocks.
     """
     rows = [ballot._asdict() for ballot in sorted(ballots, key=lambda one: (one.round_id, one.entry_id))]
     _put(RollMark, [_mark(row["round_id"], row["entry_id"], row["channel"]) for row in rows])
@@ -100,7 +103,9 @@ def _repeated(round_id: int, entry_id: int, sheet: str) -> str:
 
 
 def stands(round_id: int, entry_id: int, seal: str) -> bool:
-    """Whether the ballot of that receipt is still the voter's: none took its place, no paper was handed in."""
+    """Return whether the ballot identified by a receipt's `seal` is still the voter's, not replaced by a later or
+    paper one.
+    """
     salt = db.session.scalar(
         select(SealedBallot.salt).where(SealedBallot.round_id == round_id, SealedBallot.entry_id == entry_id)
     )
@@ -112,7 +117,7 @@ def _seal(salt: bytes) -> str:
 
 
 def hand_in(round_: Round, entry_id: int, now: datetime) -> None:
-    """Paper was handed in: the roll is marked and the voter's sealed ballot goes, in the same act, for good."""
+    """Mark the voter as having handed in a paper ballot, which is final, and delete their sealed ballot."""
     require_voter(round_, entry_id, now)
     _put(RollMark, [_mark(round_.id, entry_id, "paper")])
     db.session.execute(
@@ -121,7 +126,7 @@ def hand_in(round_: Round, entry_id: int, now: datetime) -> None:
 
 
 def require_voter(round_: Round, entry_id: int, now: datetime) -> None:
-    """In time, on the frozen roll, and no paper handed in: else refused."""
+    """Raise `Refused` unless voting is open, the entry is on the frozen roll and no paper ballot was handed in."""
     _permitted(round_, queries.mine(round_.id, entry_id), "paper", now)
 
 
@@ -138,5 +143,5 @@ def _mark(round_id: int, entry_id: int, channel: str) -> dict[str, Any]:
 
 
 def _put(table: type[RollMark | SealedBallot], rows: list[dict[str, Any]]) -> None:
-    """Insert, or replace where the voter's row is there: two presses at once make one row."""
+    """Upsert rows by (round, voter), so that simultaneous submissions leave one row."""
     insert_few(db.session.connection(), table.__table__, rows, key=("round_id", "entry_id"))

@@ -1,6 +1,6 @@
-"""Reading what casting a ballot needs: the round, its terms, and the voter's place in it. One short row each.
+"""Lightweight queries for casting a ballot: the round, its terms and the voter's status.
 
-Asked on the connection itself: a ballot is one of thousands in an hour, and what it reads is no object of a session.
+They use the connection directly and build no ORM objects, because thousands of ballots can arrive in an hour.
 """
 
 from __future__ import annotations
@@ -25,11 +25,11 @@ from micro_projects.voting.rounds.households import VOTES, channel_of, row_of
 from micro_projects.voting.rounds.models import Round, RoundVoter
 
 HALF_IMPORTED = Round.imported & (Round.state == "frozen")
-"""Its ballots are still being stored: nobody sees it."""
+"""Condition: the round's import is incomplete, so it is hidden."""
 
 
 class Casting(NamedTuple):
-    """A round as casting a ballot asks for it: whether it is open, and what is frozen about its ballots."""
+    """The columns of a round that casting needs: its state, dates and frozen ballot terms."""
 
     id: int
     code: str
@@ -50,12 +50,12 @@ class Casting(NamedTuple):
 
     @property
     def ref(self) -> Subject:
-        """Kind and id, for packages below."""
+        """The round as a `Subject` (kind and id), for lower-level packages."""
         return Subject(Round.KIND, self.id)
 
 
 def casting_of(code: str) -> Casting | None:
-    """The round of that code, if there is one."""
+    """Return the casting data of the round with this code, or None."""
     row = db.session.connection().execute(_CASTING, {"code": code}).first()
     return Casting(*row) if row else None
 
@@ -69,14 +69,17 @@ _CASTING = (
 
 
 def terms(round_: Round | Casting) -> Terms:
-    """What is frozen about its ballots: read from the frozen text itself, once per process."""
+    """Return the round's frozen ballot terms. Project costs are read from the frozen JSON once per process."""
     costs = _frozen_costs(round_.id, round_.frozen_hash)
     return Terms(round_.form, costs, round_.most, round_.points, round_.budget.fen)
 
 
 @lru_cache(maxsize=64)
 def _frozen_costs(round_id: int, frozen_hash: bytes) -> Mapping[str, int]:
-    """By the text's hash: another text, of another database too, is another question."""
+    """Return project code → cost from the frozen JSON.
+
+    The hash in the cache key prevents stale hits across databases.
+    """
     frozen_json = db.session.scalars(select(Round.frozen_json).where(Round.id == round_id)).one()
     frozen: Any = canonical.load(frozen_json.encode())
     return MappingProxyType({project["code"]: project["cost"] for project in frozen["projects"]})
@@ -84,44 +87,51 @@ def _frozen_costs(round_id: int, frozen_hash: bytes) -> Mapping[str, int]:
 
 @unpacks_until("channel")
 class Mine(NamedTuple):
-    """A person's place in a round: on its roll, and by which channel a ballot is recorded, if one is."""
+    """A person's status in a round: whether they are on its roll, and the channel of their recorded ballot, if any."""
 
     voter: bool
     channel: str | None
     entry_id: int | None = None
-    """Under which entry they vote: their household's, where households vote."""
+    """The roll entry under which they vote; the household's, in a household round."""
 
 
 NOBODY = Mine(False, None)
-"""Not on the round's roll."""
+"""The status of a person who is not on the round's roll."""
 
 
 def mine(round_id: int, entry_id: int) -> Mine:
-    """One statement."""
+    """Return a roll entry's voting status in the round, or `NOBODY`. One query."""
     return _mine(_MINE, {"round_id": round_id, "entry_id": entry_id})
 
 
 def mine_of(round_id: int, person_id: int | None) -> Mine:
-    """The same for a person. The roll is the frozen one: who was taken off it since still votes."""
+    """Return a person's voting status in the round, or `NOBODY`.
+
+    It uses the frozen roll, so later removals do not apply.
+    """
     if person_id is None:
         return NOBODY
     return _mine(_MINE_OF, {"round_id": round_id, "person_id": person_id})
 
 
 def mine_of_each(round_id: int, person_ids: Iterable[int]) -> dict[int, Mine]:
-    """The same for many, by person; who is not on the round's roll is not in it."""
+    """Return the voting status of several people by person id, omitting those not on the round's roll."""
     return {person_id: mine for person_id, (mine, _epoch) in with_epochs(round_id, person_ids).items()}
 
 
 def with_epochs(round_id: int, person_ids: Iterable[int]) -> dict[int, tuple[Mine, int | None]]:
-    """Each with the epoch of the sign-ins that hold; None without an open account."""
+    """Map each person on the round's roll to (voting status, session epoch); the epoch is None without an open
+    account.
+    """
     asked = {"round_id": round_id, "person_ids": list(person_ids)}
     rows = db.session.connection().execute(_MINE_OF_EACH, asked)
     return {person_id: (Mine(True, channel, entry_id), epoch) for entry_id, channel, person_id, epoch in rows}
 
 
 def voter_of(round_id: int, person_id: int) -> int | None:
-    """A person's entry on a round's frozen roll; their household's, where households vote."""
+    """Return the id of the roll entry under which the person votes (their household's, in a household round), or
+    None.
+    """
     return mine_of(round_id, person_id).entry_id
 
 

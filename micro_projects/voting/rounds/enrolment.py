@@ -1,6 +1,7 @@
-"""A round's roll: noted whole by the act that freezes it, then written voter by voter, a part in each act.
+"""Freeze a round's roll: snapshot it in the freezing transaction, then write the voter rows in batches.
 
-A row for each of 15,000 voters takes PostgreSQL a third of a second. What is noted no longer depends on the roll.
+Inserting 15,000 rows at once takes PostgreSQL a third of a second. The snapshot is independent of later roll
+changes.
 """
 
 from __future__ import annotations
@@ -19,9 +20,9 @@ from micro_projects.voting.rounds.households import people_of
 from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMember, RoundVoter
 
 PART = 500
-"""So many keys of the roll are one part."""
+"""The range of roll entry ids in one batch."""
 FEW = 500
-"""A roll of so many voters is written by the act that freezes it."""
+"""A roll of up to this many voters is written in the freezing transaction itself."""
 UNDER_WAY = Refusal(
     "enrolling",
     N_("这一轮的名册刚刚冻结，还在逐人登记。"),
@@ -31,19 +32,20 @@ UNDER_WAY = Refusal(
 
 
 class Listed(NamedTuple):
-    """A roll as it was read."""
+    """A snapshot of a community's roll."""
 
     since: int
-    """The journal's last number before that."""
+    """The latest audit entry id before the snapshot was read."""
     parts: dict[int, str]
-    """As `RoundEnrolment` keeps them."""
+    """Batch number → entries, in the format of `RoundEnrolment.entries`."""
     voters: int
 
 
 def read(unit: str, place_id: int, ahead: Listed | None = None) -> Listed:
-    """Who stands on the roll now, and where households vote under whom: slow for many, so better before the act.
+    """Snapshot the community's roll, grouped by household if `unit` requires. Slow: best called before the
+    transaction.
 
-    `ahead`: as it was read then; it holds only while no act whatever was journalled since.
+    Returns the earlier snapshot `ahead` if no audit entry has been written since.
     """
     since = seen.get_last_audit_id()
     if ahead is not None and ahead.since == since:
@@ -67,7 +69,7 @@ def _voters(entries: str) -> int:
 
 
 def note(round_: Round, roll: Listed) -> None:
-    """Keep it as the round's."""
+    """Store the snapshot as the round's roll; for a small roll, write the voter rows immediately."""
     bulk.insert_rows(
         RoundEnrolment, "round_id part entries", [(round_.id, *one) for one in roll.parts.items()]
     )
@@ -76,7 +78,10 @@ def note(round_: Round, roll: Listed) -> None:
 
 
 def write_some(round_: Round) -> bool:
-    """The first part that waits; whether there was one. A household's voter has its lowest key, so comes first."""
+    """Write the voter rows of the next pending batch; return False if none is left.
+
+    A household votes under its lowest entry id, so that row is always written before its members'.
+    """
     here = RoundEnrolment.round_id == round_.id
     query = select(RoundEnrolment.part, RoundEnrolment.entries).where(here).order_by(RoundEnrolment.part)
     found = db.session.execute(query.limit(1)).first()
@@ -94,19 +99,19 @@ def write_some(round_: Round) -> bool:
 
 
 def finish(round_: Round) -> None:
-    """All that is left: before a round takes any step."""
+    """Write all remaining voter rows of a frozen round. Must run before any state transition."""
     while round_.state == "frozen" and write_some(round_):
         pass
 
 
 def require_whole(round_: Round) -> None:
-    """Refuse to say who votes while only some are written."""
+    """Raise `Refused` (409) while the round's voter rows are only partly written."""
     waits = select(RoundEnrolment.part).where(RoundEnrolment.round_id == round_.id).limit(1)
     require(round_.state != "frozen" or db.session.scalar(waits) is None, UNDER_WAY)
 
 
 def waiting() -> dict[int, int]:
-    """By round, how many voters are noted and not written."""
+    """Return, by round id, the number of voters in the snapshot whose rows are not yet written."""
     found: dict[int, int] = {}
     for round_id, entries in db.session.execute(select(RoundEnrolment.round_id, RoundEnrolment.entries)):
         found[round_id] = found.get(round_id, 0) + _voters(entries)
@@ -114,9 +119,9 @@ def waiting() -> dict[int, int]:
 
 
 def frozen_on(person_id: int) -> dict[str, tuple[int, int, bool, bool]]:
-    """By code, the rounds not yet closed in which somebody has a vote.
+    """Return the person's votes in rounds not yet closed, by round code.
 
-    Their entry, under which it votes, whether others share that, and whether it has a ballot.
+    Each is (their entry id, the entry id it votes under, whether the vote is shared, whether it is cast).
     """
     found = {}
     for entry in db.session.scalars(select(RollEntry).where(RollEntry.person_id == person_id)).all():

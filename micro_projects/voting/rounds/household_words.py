@@ -1,4 +1,4 @@
-"""What is disclosed of a round in which households vote: the same sentences, counting households."""
+"""Log messages for household rounds: the usual sentences, counting households instead of residents."""
 
 from __future__ import annotations
 
@@ -25,4 +25,4 @@ _COUNTED = (
     ),
 )
 IN_HOUSEHOLDS = {text.replace("户", "人"): text for text in _COUNTED}
-"""By the sentence that counts residents."""
+"""Message id that counts residents → the one that counts households."""

@@ -1,7 +1,7 @@
-"""One ballot for each household (一户一票): whoever lives there casts it, and the last one cast counts.
+"""One ballot per household (一户一票): any member may cast it, and the last one cast counts.
 
-A household votes under the row that one of its entries has on the frozen roll (`RoundVoter`); `RoundMember` says who
-shares it. Where residents vote there is no such row, and everybody votes under their own.
+A household votes under one member's row on the frozen roll (`RoundVoter`); `RoundMember` lists who shares it. In a
+per-resident round there are no member rows and each entry votes under its own.
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ from micro_projects.extensions import db
 from micro_projects.voting.rounds.models import RollMark, RoundMember, RoundVoter
 
 _AT_ONCE = 10_000
-"""Voters in one statement, which names each three times: SQLite takes 32,766 values, PostgreSQL 65,535."""
+"""Voters per query. Each id is bound three times; SQLite allows 32,766 parameters and PostgreSQL 65,535."""
 
 
 def row_of(round_id: Any, entry_id: Any) -> ColumnElement[int]:
-    """The entry under which another one votes in a round: its household's, else itself."""
+    """Return a SQL expression for the entry id under which `entry_id` votes: its household's, else its own."""
     shared = select(RoundMember.voter_id).where(
         RoundMember.round_id == round_id, RoundMember.entry_id == entry_id
     )
@@ -33,9 +33,9 @@ def row_of(round_id: Any, entry_id: Any) -> ColumnElement[int]:
 
 
 def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
-    """How the ballot of a row of the frozen roll came in; NULL while none has.
+    """Return a SQL expression for the channel of a voter's ballot; NULL if they have not voted.
 
-    Looked up by its key for each row: joined, it is as quick only while PostgreSQL knows how many have voted.
+    It is a per-row lookup, because a join is as fast only while PostgreSQL's statistics are current.
     """
     marked = select(RollMark.channel).where(RollMark.round_id == round_id, RollMark.entry_id == voter_id)
     return marked.correlate_except(RollMark).scalar_subquery()
@@ -44,17 +44,19 @@ def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
 _OWN = get_alias(RollEntry, "own in a household")
 _JOINED = select(_OWN.id).where(_OWN.id == RoundVoter.entry_id, _OWN.removed_reason == VOTE_JOINED)
 VOTES = _JOINED.correlate_except(_OWN).scalar_subquery().is_(None)
-"""That a row of the frozen roll takes a ballot: it is not the second of somebody who was registered twice."""
+"""Condition: this frozen-roll row can vote, that is, it is not a merged duplicate registration."""
 
 
 def of_its_place(round_id: int) -> ColumnElement[bool]:
-    """That an entry is of a round's community: told so, PostgreSQL joins a frozen roll without reading all others."""
+    """Return a SQL condition that a `RollEntry` is in the round's community, so that PostgreSQL skips other rolls."""
     here = select(SubjectRow.place_id).where(SubjectRow.id == round_id).correlate(None)
     return RollEntry.place_id == here.scalar_subquery()
 
 
 def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
-    """Everybody who may cast these voters' ballots: they are told what is done in their name."""
+    """Return the ids of everyone who may cast these voters' ballots, including household members, for
+    notifications.
+    """
     entries, row = list(entry_ids), row_of(round_id, RollEntry.id)
     people: dict[int, int] = {}
     for start in range(0, len(entries), _AT_ONCE):
@@ -63,14 +65,16 @@ def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
             RoundMember.round_id == round_id, RoundMember.voter_id.in_(some)
         )
         own = select(RollEntry.id).where(RollEntry.id.in_(some)).correlate(None)
-        either = own.union(lives)  # asked with OR, PostgreSQL reads the whole district's roll
+        either = own.union(lives)  # With OR instead of UNION, PostgreSQL scans the whole district's roll.
         query = select(RollEntry.id, RollEntry.person_id).where(RollEntry.id.in_(either), row.in_(some))
         people.update(db.session.execute(query).all())
     return [people[entry] for entry in sorted(people)]
 
 
 def who_stayed(round_id: int, voter_ids: Collection[int]) -> dict[int, RollEntry]:
-    """By voter: the household's first who is still on the roll and, where they live apart now, has not moved."""
+    """Return, by voter id, the household's first member still on the roll, preferring one who has not moved since
+    freezing.
+    """
     query = (
         select(RoundMember.voter_id, RollEntry)
         .join(RollEntry, RollEntry.id == RoundMember.entry_id)
@@ -86,11 +90,14 @@ def who_stayed(round_id: int, voter_ids: Collection[int]) -> dict[int, RollEntry
 
 
 def _moved_since_freezing(round_id: int) -> set[int]:
-    """The roll keeps no earlier door; the journal knows whose was changed, at the counter or by a file."""
+    """Return the ids of roll entries whose household changed since freezing, from the audit trail; the roll has no
+    history.
+    """
     own = (JournalEntry.subject_id == round_id, JournalEntry.subject_kind == "round")
     frozen = db.session.scalar(select(JournalEntry.id).where(*own).order_by(JournalEntry.id).limit(1)) or 0
     query = select(JournalEntry.facts).where(
-        JournalEntry.subject_id.is_(None),  # by its index: votes, and all else about a subject, are not read
+        # Uses the index to skip votes and all other entries with a subject.
+        JournalEntry.subject_id.is_(None),
         JournalEntry.id > frozen,
         JournalEntry.act == "people.mend_resident",
     )

@@ -1,4 +1,4 @@
-"""A round's key pair: the private half lives in a file of its own, never in the database or its back-ups."""
+"""A round's key pair. The private key is stored in its own file, never in the database or its backups."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ from micro_projects.voting.rounds.models import Round
 
 
 def path(code: str, what: str = "key") -> Path:
-    """A file of the round in the key folder."""
+    """Return the path of the round's file with the suffix `what` in the key folder."""
     folder: Path = current_app.extensions["settings"].keys / "rounds"
     return folder / f"{code}.{what}"
 
 
 def make(code: str) -> bytes:
-    """Make the pair of a round being frozen; the public half. On disk for good before the act commits.
+    """Generate a round's key pair, write the private key durably before the commit, and return the public key.
 
-    A file left by an act that was rolled back is replaced: nothing was ever sealed to it.
+    A file left by a rolled-back transaction is replaced, since nothing was encrypted to it.
     """
     file = path(code)
     file.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -32,30 +32,35 @@ def make(code: str) -> bytes:
 
 
 def private(code: str) -> PrivateKey:
-    """The private half, for opening after closing. FileNotFoundError when it is gone."""
+    """Load the round's private key. Raises FileNotFoundError if it is missing."""
     return PrivateKey(path(code).read_bytes())
 
 
 def has_private_key(code: str) -> bool:
-    """Whether the private half is there."""
+    """Return whether the round's private key file exists."""
     return path(code).exists()
 
 
 def destroy(code: str) -> None:
-    """Overwrite and remove the private half and any share of it; nothing when they are gone already."""
+    """Shred the round's private key and any share files, if they exist."""
     for file in sorted(path(code).parent.glob(f"{code}.*")):
         atomic_file.shred(file)
 
 
 def note_end(round_: Round) -> None:
-    """Keepers' papers outlast the key. So the key folder remembers the roots with which their round ended."""
+    """Record the round's final Merkle roots in the key folder, if it has key trustees.
+
+    Their paper shares outlive the key, so `is_lost` uses this to detect a restored round with different ballots.
+    """
     if round_.keepers and round_.public_key is not None:
         _end(round_).parent.mkdir(parents=True, exist_ok=True, mode=0o700)
         atomic_file.write_atomically(_end(round_), _roots(round_))
 
 
 def is_lost(round_: Round) -> bool:
-    """Whether a running round's ballots wait for a key that is gone, or that ended with other ballots than these."""
+    """Return whether the round's ballots cannot be decrypted: its key is missing, or already ended with other
+    ballots.
+    """
     if round_.public_key is None or round_.resolve_by != "residents" or round_.ballots is not None:
         return False
     if round_.keepers:
@@ -63,12 +68,15 @@ def is_lost(round_: Round) -> bool:
             return True
         split = db.session.get(KeySplit, round_.id)
         if split is None or split.restored_at is None:
-            return False  # it is on their papers, which are given back once
+            return False  # The key is still on the trustees' paper shares.
     return not _may_be(path(round_.code), round_.public_key)
 
 
 def _may_be(file: Path, public_key: bytes) -> bool:
-    """Whether a file may be the private half of `public_key`: one that this account cannot read is not lost."""
+    """Return whether the file may hold the private key for `public_key`.
+
+    An unreadable file does not count as lost.
+    """
     try:
         kept = file.read_bytes()
     except FileNotFoundError:

@@ -1,4 +1,4 @@
-"""The days that an outage took of a vote, and what voters are told until they are added."""
+"""Extend voting by the days lost to an outage, and handle requests until the extension is applied."""
 
 from __future__ import annotations
 
@@ -16,7 +16,11 @@ from micro_projects.web.formatting import ZONE
 
 
 def after_outages(round_: Round, now: datetime) -> datetime | None:
-    """From the days that were frozen, as late keepers moved them. Nobody is called to cast what nothing can open."""
+    """Return the round's closing time after making up for outages, or None if no extension is due.
+
+    It starts from the frozen dates plus any trustee delay. A round already extended for low turnout, or whose key
+    is lost, is not extended.
+    """
     if round_.extended_from is not None or keys.is_lost(round_):
         return None
     late = timedelta(days=keeper_queries.late_days(round_))
@@ -26,16 +30,16 @@ def after_outages(round_: Round, now: datetime) -> datetime | None:
 
 
 def seems_closed(round_: Round | Casting, now: datetime) -> bool:
-    """Whether its closing minute has come, but is about to be moved by an outage."""
+    """Return whether the round is past its closing time but is about to be extended for an outage."""
     if round_.state != "open" or now < round_.closes_at:
         return False
     try:
         return after_outages(queries.by_id(round_.id), now) is not None
-    except Refused:  # the outage lasts
+    except Refused:  # The outage is still going on.
         return True
 
 
 def require_in_time(round_: Round | Casting, now: datetime) -> None:
-    """A ballot is in time; nobody is told that a vote is closed which is about to go on."""
+    """Raise `Refused` unless the round accepts ballots now; a pending outage extension is not reported as closed."""
     require(not seems_closed(round_, now), DAYS_OWED)
     rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)

@@ -1,4 +1,4 @@
-"""Rounds, what is on the ballot, who may vote and did, sealed ballots, cast-vote records, the result."""
+"""Models for rounds, their projects and frozen rolls, roll marks, sealed ballots, cast-vote records and results."""
 
 from datetime import datetime
 
@@ -18,7 +18,7 @@ from micro_projects.voting.rounds.rules import MACHINE
 
 
 class Round(IsSubject, HasState, Base):
-    """One residents' vote (投票轮次). Its code is ``FT-LH-2026-R1``; what is frozen never changes after."""
+    """A voting round (投票轮次), with a code such as ``FT-LH-2026-R1``. Its frozen terms never change."""
 
     __tablename__ = "round"
     __table_args__ = (
@@ -37,90 +37,92 @@ class Round(IsSubject, HasState, Base):
 
     number: Mapped[int]
     imported: Mapped[bool]
-    """Brought in from a published file: no proposals, no roll, no notice of ours."""
+    """Whether it was imported from a published file, and so has no proposals, roll or notice here."""
     title: Mapped[str]
-    """Of an imported round; ours are named by community and year."""
+    """An imported round's title; other rounds are named by number."""
     currency: Mapped[str]
     form: Mapped[str]
     """``approval``, ``budgeted``, ``ranked`` or ``points`` (`ballot_rules.FORMS`)."""
     most: Mapped[int]
-    """How many projects a ballot may choose (approval, ranked)."""
+    """Maximum number of projects on an approval or ranked ballot."""
     points: Mapped[int]
-    """How many points a ballot may give in all; 0 in the other forms."""
+    """Total points allowed on a points ballot; 0 for other forms."""
     rule: Mapped[str]
     least_floor: Mapped[int | None]
     least_share: Mapped[int | None]
-    """The threshold of ``greedy_threshold``: at least the floor, and this share (basis points) of ballots."""
+    """The ``greedy_threshold`` minimum score, in basis points of the ballots; never below `least_floor`."""
     least: Mapped[str | None]
-    """The threshold as figured at the count, exact."""
+    """The exact score threshold used in the count."""
     overshoot: Mapped[int]
-    """By how many basis points of the budget the last project may exceed what remains, from the urgent reserve."""
+    """How far the last funded project may exceed the budget, in basis points of it; paid from the urgent reserve."""
     add_step: Mapped[Money]
-    """By how much ``mes_add1`` raises what each voter has, each time."""
+    """The ``mes_add1`` increment of the per-voter budget."""
     tie_rule: Mapped[str]
     number_source: Mapped[str]
-    """The public number a lot between equals would use, named when the round froze."""
+    """The public random number, named at freezing, that a tie-breaking draw would use."""
     budget: Mapped[Money]
     unit: Mapped[str]
-    """``resident`` or ``household``: whose entry on the roll is a voter."""
+    """``resident`` or ``household``: who has one ballot."""
     channels: Mapped[str]
-    """Space separated, out of ``web paper booth letter_code``."""
+    """The allowed channels, space-separated, from ``web paper booth letter_code``."""
     roll_size: Mapped[int]
     min_turnout: Mapped[int]
     records_from: Mapped[int]
     extension_days: Mapped[int]
     entering_days: Mapped[int]
-    """Working days after closing within which paper handed in before is entered."""
+    """Working days after closing allowed for entering paper ballots."""
     receipts: Mapped[bool]
-    """Whether who casts is given a code by which to find the record again."""
+    """Whether voters get a receipt code with which to find their record."""
     keepers: Mapped[bool]
-    """Whether the private key is split among three keepers, two of whom open it."""
+    """Whether the private key is split among three key trustees, two of whom can restore it."""
     opens_at: Mapped[datetime]
     closes_at: Mapped[datetime]
     extended_from: Mapped[datetime | None]
-    """The first closing minute, when too few voted by then."""
+    """The original closing time, if voting was extended for low turnout."""
     resolve_by: Mapped[str]
-    """``residents``; ``council`` when the pack says so or too few voted twice."""
+    """Who decides: ``residents``, or ``council`` by the cycle rules or after turnout was too low twice."""
     frozen_hash: Mapped[bytes]
-    """SHA-256 of the canonical JSON of all that is frozen: the round's own identity."""
+    """SHA-256 of the frozen terms' canonical JSON, which identifies the round."""
     frozen_json: Mapped[str]
     public_key: Mapped[bytes | None]
     ballot_size: Mapped[int]
-    """Bytes every ballot is padded to before it is sealed."""
+    """The size in bytes to which every ballot is padded before encryption."""
     mark_root: Mapped[bytes | None]
     sealed_root: Mapped[bytes | None]
-    """Roots fixed at closing, before anything is opened."""
+    """The Merkle root of the sealed ballots; like `mark_root`, fixed at closing, before decryption."""
     ballots: Mapped[int | None]
-    """How many valid ballots were opened or entered."""
+    """The number of valid ballots, decrypted or entered from paper; None before decryption."""
     invalid: Mapped[int]
-    """How many handed in on paper say nothing that counts."""
+    """The number of invalid paper ballots."""
     opened_at: Mapped[datetime | None]
     key_destroyed_at: Mapped[datetime | None]
     void_ground: Mapped[str | None]
 
     @property
     def on_web(self) -> bool:
-        """Whether one may vote with one's account."""
+        """Whether voters can vote online with an account."""
         return "web" in self.channels.split()
 
     @property
     def on_paper(self) -> bool:
-        """Whether one may hand in a paper ballot."""
+        """Whether voters can hand in a paper ballot."""
         return "paper" in self.channels.split()
 
     @property
     def in_points(self) -> bool:
-        """Whether the rule goes by a project's points, not by how many ballots name it."""
+        """Whether projects are ranked by points rather than by the number of ballots naming them."""
         return self.form in ("ranked", "points")
 
     @property
     def without_vote(self) -> bool:
-        """The pack has the council resolve: no ballot was ever asked for, unlike where too few voted."""
+        """Whether the cycle rules have the council decide, so that no residents' vote was ever held (unlike low
+        turnout).
+        """
         return self.resolve_by == "council" and self.public_key is None
 
 
 class RoundProject(Base):
-    """One line of the ballot, as frozen."""
+    """One project on a round's ballot, as frozen."""
 
     __tablename__ = "round_project"
     __table_args__ = (
@@ -136,18 +138,18 @@ class RoundProject(Base):
     code: Mapped[str]
     title: Mapped[str]
     text_hash: Mapped[bytes | None]
-    """Of the version voted on: the same as in D2, in D3 and in the approval (invariant 3)."""
+    """Hash of the proposal text voted on; identical in D2, D3 and the approval (invariant 3)."""
     cost: Mapped[Money]
     place: Mapped[int]
-    """Its place in the frozen list, from 1; on a ballot the order is drawn anew each time."""
+    """Its position in the frozen list, from 1. Each ballot shows the projects in a random order."""
     exclusive_group: Mapped[str]
     withdrawn: Mapped[bool]
     official: Mapped[str]
-    """The mark an imported file gives it: ``1`` for a winner."""
+    """An imported file's official flag for it: ``1`` for a winner."""
 
 
 class RoundVoter(Base):
-    """The roll as frozen: who may vote in a round."""
+    """A row of the frozen roll: an entry that has a vote in the round."""
 
     __tablename__ = "round_voter"
     __table_args__ = {"sqlite_with_rowid": False}
@@ -157,7 +159,7 @@ class RoundVoter(Base):
 
 
 class RoundMember(Base):
-    """Who shares a household's ballot, where households vote: an entry, and the voter under whom it votes."""
+    """A household member in a household round: their roll entry and the voter row under which they vote."""
 
     __tablename__ = "round_member"
     __table_args__ = (
@@ -172,18 +174,18 @@ class RoundMember(Base):
 
 
 class RoundEnrolment(Base):
-    """A part of the roll as frozen, in one row until each of it has their own."""
+    """A batch of the roll snapshot, stored as one row until its voter rows are written."""
 
     __tablename__ = "round_enrolment"
 
     round_id: Mapped[int] = mapped_column(ForeignKey("round.id"), primary_key=True)
     part: Mapped[int] = mapped_column(primary_key=True)
     entries: Mapped[str]
-    """Space separated: an entry's key; of one in a household that votes, ``entry:voter``."""
+    """Space-separated roll entry ids; ``entry:voter`` for members of a voting household."""
 
 
 class RollMark(Base):
-    """That a voter voted, and by which channel: never what, never with the ballot (invariants 4, 6)."""
+    """The record that a voter voted and by which channel, never what (invariants 4, 6)."""
 
     __tablename__ = "roll_mark"
     __table_args__ = (
@@ -199,7 +201,7 @@ class RollMark(Base):
 
 
 class SealedBallot(Base):
-    """A ballot nobody can read before closing. One per voter; casting again replaces it; gone when opened."""
+    """An encrypted ballot: one per voter, replaced by casting again and deleted on decryption."""
 
     __tablename__ = "sealed_ballot"
     __table_args__ = (
@@ -214,7 +216,7 @@ class SealedBallot(Base):
 
 
 class CastVoteRecord(Base):
-    """A ballot's content after opening, under a random id: nothing here leads to a voter."""
+    """A decrypted or paper ballot's content under a random id, with no link to a voter."""
 
     __tablename__ = "cast_vote_record"
     __table_args__ = {"sqlite_with_rowid": False}
@@ -226,31 +228,31 @@ class CastVoteRecord(Base):
 
 
 class Tally(Base):
-    """What counting found for one project (计票)."""
+    """One project's votes and score (计票)."""
 
     __tablename__ = "tally"
 
     project_id: Mapped[int] = mapped_column(ForeignKey("round_project.id"), primary_key=True)
     votes: Mapped[int]
     score: Mapped[str]
-    """Exact."""
+    """An exact integer or fraction, as text."""
 
 
 class Allocation(Base):
-    """Whether the rule funds a project, and why (资金分配)."""
+    """Whether a project is funded, and why (资金分配)."""
 
     __tablename__ = "allocation"
 
     project_id: Mapped[int] = mapped_column(ForeignKey("round_project.id"), primary_key=True)
     place: Mapped[int]
-    """In the order in which the rule looked at them, from 1."""
+    """Its position in the order in which the rule considered projects, from 1."""
     funded: Mapped[bool]
     explanation: Mapped[str]
-    """JSON of the count's explanation; empty where the council resolved."""
+    """The count's explanation as JSON; empty if the council decided."""
 
 
 class VoidRequest(Base):
-    """Somebody moves that a round be voided on a procedural ground; the council votes on it."""
+    """A motion to void a round on a procedural ground, decided by the council."""
 
     __tablename__ = "void_request"
     __table_args__ = (Index("ix_void_request_round_id", "round_id"),)
@@ -260,10 +262,10 @@ class VoidRequest(Base):
     ground: Mapped[str]
     reason: Mapped[str]
     by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """None: moved by the program, because nothing else is left for the round."""
+    """None if the system filed it because voiding is the only option left."""
     at: Mapped[datetime]
     consented_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """The district officer, for a second void in a cycle."""
+    """The district officer who consented to a cycle's second void."""
     consented_at: Mapped[datetime | None]
     carried: Mapped[bool | None]
     decided_at: Mapped[datetime | None]
@@ -283,7 +285,7 @@ add_check_trigger("round_member_fixed", "round_member", when="UPDATE", sqlite_if
 
 _STATE = "(SELECT state FROM round WHERE id = {row}.round_id)"
 _OF_NEW, _OF_OLD = _STATE.format(row="NEW"), _STATE.format(row="OLD")
-# What is frozen stays: list, roll, money, rule, key. Only the closing minute may be later, once.
+# The frozen terms (projects, roll, budget, rule, key) cannot change. Only the closing time may move later.
 _TERMS = " OR ".join(
     f"NEW.{name} <> OLD.{name}"
     for name in (
@@ -319,11 +321,11 @@ add_check_trigger(
     columns="state",
     sqlite_if="NEW.state <> OLD.state AND EXISTS (SELECT 1 FROM round_enrolment WHERE round_id = NEW.id)",
 )
-# Invariant 4: nothing is cast, replaced or marked outside the time of voting.
+# Invariant 4: no ballot or mark is written or replaced outside the voting period.
 add_check_trigger("sealed_ballot_cast", "sealed_ballot", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'open'")
 add_check_trigger("sealed_ballot_recast", "sealed_ballot", when="UPDATE", sqlite_if=f"{_OF_NEW} <> 'open'")
 add_check_trigger("roll_mark_cast", "roll_mark", when="INSERT", sqlite_if=f"{_OF_NEW} <> 'open'")
-# Paper handed in is final: the mark stays paper, and no sealed ballot stands beside it.
+# A paper ballot is final: its mark cannot change and no sealed ballot may accompany it.
 add_check_trigger(
     "roll_mark_fixed",
     "roll_mark",
@@ -335,7 +337,7 @@ _PAPER = f"{_CHANNEL} = 'paper'"
 add_check_trigger("sealed_ballot_beside", "sealed_ballot", when="INSERT", sqlite_if=_PAPER.format(row="NEW"))
 add_check_trigger("sealed_ballot_after", "sealed_ballot", when="UPDATE", sqlite_if=_PAPER.format(row="NEW"))
 _IMPORTED = "(SELECT imported FROM round WHERE id = NEW.round_id)"
-# Both roots stand in the log before anything is opened; a sealed ballot goes only then, or for handed-in paper.
+# A sealed ballot can be deleted only after the roots are fixed, or when a paper ballot replaces it.
 _ROOTS = "(SELECT sealed_root FROM round WHERE id = {row}.round_id) IS NULL"
 add_check_trigger(
     "sealed_ballot_opened",
@@ -350,6 +352,6 @@ add_check_trigger(
     sqlite_if=f"{_OF_NEW} <> 'reconciled' AND NOT ({_OF_NEW} = 'frozen' AND {_IMPORTED})",
 )
 
-# Tables of the package that stand in files of their own.
+# The package's models that are defined in other files.
 from micro_projects.voting.keepers.models import KeyShare, KeySplit  # noqa: E402, F401
 from micro_projects.voting.samples.models import MarkAsked, MarkSample  # noqa: E402, F401

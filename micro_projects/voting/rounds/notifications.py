@@ -1,4 +1,4 @@
-"""What voting writes to people: that their proposal is on the ballot, and how it came out. Never about a ballot."""
+"""Notifications to proposal authors and workers about a round's progress. They never mention ballot content."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ BY_COUNCIL = {
     NOT_FUNDED: N_("议事会表决，您的提案“%(title)s”这次没有入选。原因请看结果页。"),
     AGAIN: N_("第%(round)s轮作废，您的提案“%(title)s”会重新交付表决。"),
 }
-"""Instead of those, where the council resolves."""
+"""Wordings to use instead when the council decides."""
 BY_OFFICE = {
     SELECTED: N_(
         "议事会应到不足五人，由街道代为决定：您的提案“%(title)s”入选了。全部决定以后公示，公示期满后由街道审定。"
@@ -54,7 +54,7 @@ BOX = N_("%(round)s延长到%(closes)s截止：票箱不要打开，纸质选票
 
 
 def leave_box_shut(round_: Round, now: datetime) -> None:
-    """To the community's workers, when a vote on paper goes on beyond its closing minute."""
+    """Tell the workers not to open the ballot box, when a round with paper ballots is extended."""
     if round_.on_paper:
         workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
         send_notification(
@@ -63,14 +63,14 @@ def leave_box_shut(round_: Round, now: datetime) -> None:
 
 
 def put_roll_right(round_: Round, until: datetime, now: datetime) -> None:
-    """To the community's workers, when a round is voided for its roll."""
+    """Ask the workers to correct the roll by `until`, after a round was voided because of it."""
     workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
     url = f"/c/{queries.place_of(round_).code}/roll"
     send_notification(workers, build_message(ROLL, round=round_.code, until=until), url, now)
 
 
 def excluded(proposal: Proposal, now: datetime) -> None:
-    """To the author, when another has the one place of its exclusive group."""
+    """Notify the author that their proposal is not voted on again, because another in its exclusive group prevails."""
     url = f"/proposals/{proposal.code}"
     send_notification(
         [proposal.author_id], build_message(EXCLUDED, title=proposal.title), url, now, at_once=True
@@ -78,7 +78,7 @@ def excluded(proposal: Proposal, now: datetime) -> None:
 
 
 def not_rewritten(proposal: Proposal, now: datetime) -> None:
-    """To the author, when a round is void and an objection of substance was upheld against their text."""
+    """Notify the author that their proposal is not voted on again, because an objection to its text was upheld."""
     url = f"/proposals/{proposal.code}"
     send_notification(
         [proposal.author_id], build_message(NOT_REWRITTEN, title=proposal.title), url, now, at_once=True
@@ -86,13 +86,13 @@ def not_rewritten(proposal: Proposal, now: datetime) -> None:
 
 
 def no_money(proposal: Proposal, now: datetime, *, some_left: bool = False) -> None:
-    """To the author, when a void round left too little to vote over, or nothing."""
+    """Notify the author that a void round left too little money (`some_left`), or none, for another vote."""
     text = build_message(TOO_LITTLE if some_left else NO_MONEY, title=proposal.title)
     send_notification([proposal.author_id], text, f"/proposals/{proposal.code}", now)
 
 
 def deferred(proposal: Proposal, standing: Standing, now: datetime, *, no_list: bool = False) -> None:
-    """To the author, when the list was fixed without theirs, or after a void round `no_list` is: why."""
+    """Notify the author that their proposal missed the ballot, and why. `no_list`: no round follows the void one."""
     if standing.excluded:
         excluded(proposal, now)
         return
@@ -107,7 +107,7 @@ def deferred(proposal: Proposal, standing: Standing, now: datetime, *, no_list: 
 
 
 def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
-    """To each author, when the round is frozen."""
+    """Notify each author that their proposal is in a newly frozen round."""
     url = _url(round_)
     council = round_.resolve_by == "council"
     for p in proposals:
@@ -125,13 +125,16 @@ def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> No
 
 
 def counted(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
-    """To each author, once the council may adopt what was counted."""
+    """Notify each author of their proposal's outcome, once the count is ready for adoption."""
     for proposal in proposals:
         resolved(proposal, round_, now)
 
 
 def resolved(proposal: Proposal, round_: Round, now: datetime, *, by_office: bool = False) -> None:
-    """To the author: how it came out."""
+    """Notify the author whether their proposal was selected.
+
+    `by_office`: the sub-district decided for the council.
+    """
     text = SELECTED if proposal.state == "selected" else NOT_FUNDED
     send_notification(
         [proposal.author_id],
@@ -142,7 +145,10 @@ def resolved(proposal: Proposal, round_: Round, now: datetime, *, by_office: boo
 
 
 def again(proposal: Proposal, round_: Round, now: datetime, *, in_doubt: bool = False) -> None:
-    """To the author, when the round is voided; `in_doubt`: there may be no money for another."""
+    """Notify the author that the round is void and will be repeated.
+
+    `in_doubt`: there may be no money to repeat it.
+    """
     text = build_message(
         IN_DOUBT if in_doubt else _as_resolved(AGAIN, round_), round=round_.code, title=proposal.title
     )

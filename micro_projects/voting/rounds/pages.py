@@ -1,4 +1,4 @@
-"""What the pages of a round show, put together for templates."""
+"""Formatting helpers for the pages of a round."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.web.formatting import ZONE, get_place_name, last_minute
 
 @cache
 def amounts(currency: str) -> type[Money]:
-    """Money; or, for an imported round of another currency, the same shown with its code."""
+    """Return the `Money` class for a currency: `Money` for CNY, else a subclass that displays the currency code."""
     if currency == "CNY":
         return Money
 
@@ -29,14 +29,14 @@ def amounts(currency: str) -> type[Money]:
 
 
 def title_of(round_: Round) -> str:
-    """What the round is called."""
+    """Return the round's translated display title."""
     if round_.without_vote:
         return str(_("第%(number)d轮议事会表决", number=round_.number))
     return round_.title or _("第%(number)d轮居民投票", number=round_.number)
 
 
 def state_of(round_: Round) -> str:
-    """Where it stands, in a few words."""
+    """Return a short translated label for the round's state."""
     if round_.imported:
         return str(_("已计票"))
     if round_.resolve_by == "council" and round_.state in RUNNING:
@@ -45,7 +45,9 @@ def state_of(round_: Round) -> str:
 
 
 def waits_for_review(until: datetime) -> str:
-    """Why no round follows a void one yet."""
+    """Return the sentence explaining that a repeat round is waiting, until `until`, for a review that may release
+    money.
+    """
     said = _(
         "剩下的钱不够办任何一件；等不予审定的提案复议有了结果，再定是否重新表决。"
         "最迟等到%(until)s，那时钱还不够，就不再表决。",
@@ -55,19 +57,19 @@ def waits_for_review(until: datetime) -> str:
 
 
 def turnout_parts(by_channel: Mapping[str, int], channels: str = "web") -> list[tuple[str, int, int]]:
-    """For the bar: each of the round's `channels`, and any other that was used."""
+    """Return (label, voters, colour index) for each allowed or used channel, for the turnout bar."""
     used = [c for c in CHANNELS if by_channel.get(c) or c in channels.split()]
     return [(_(CHANNELS[c]), by_channel.get(c, 0), min(n, 3)) for n, c in enumerate(used, start=1)]
 
 
 def percent_of(voted: int, roll: int) -> str:
-    """``12.5 %``, rounded down."""
+    """Format voted/roll as a percentage rounded down to one decimal: ``12.5 %``."""
     tenths = voted * 1000 // roll if roll else 0
     return f"{tenths // 10}.{tenths % 10} %"
 
 
 def turnout_words(round_: Round, voted: int) -> str:
-    """How many have voted: residents, or households."""
+    """Return the sentence giving turnout, in residents or households, and its share of the roll."""
     share = percent_of(voted, round_.roll_size)
     if round_.unit == "household":
         return str(_("投票户数：%(voted)s 户，占名册 %(share)s", voted=voted, share=share))
@@ -75,7 +77,7 @@ def turnout_words(round_: Round, voted: int) -> str:
 
 
 def breadcrumbs(round_: Round) -> list[tuple[str, str]]:
-    """Community, cycle, round."""
+    """Return the (label, URL) breadcrumbs for the community, cycle and round."""
     place = queries.place_of(round_)
     found = [(get_place_name(place), f"/c/{place.code}")]
     if round_.cycle_id is not None:
@@ -86,5 +88,5 @@ def breadcrumbs(round_: Round) -> list[tuple[str, str]]:
 
 
 def is_dated(at: datetime) -> bool:
-    """Whether a round's opening or closing is known: one brought in without dates has those of 1970."""
+    """Return whether `at` is a real date, not the 1970 placeholder of a round imported without dates."""
     return at.astimezone(ZONE).year > 1970

@@ -1,4 +1,4 @@
-"""Reading rounds: what is on the ballot, who may vote, turnout, results. Never a choice before closing."""
+"""Queries for rounds: projects, turnout, records and results. None reveals a choice before closing."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ __all__ = ["NOBODY", "Casting", "Mine", "casting_of", "mine", "mine_of", "mine_o
 
 
 def round_or_404(code: str) -> Round:
-    """The round of that code; refused when there is none."""
+    """Return the round with this code. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(_BY_CODE, {"code": code}), NO_ROUND)
 
 
@@ -80,12 +80,12 @@ _BY_CODE = (
 
 
 def by_id(round_id: int) -> Round:
-    """The round a subject is."""
+    """Return the round with this id, which must exist."""
     return db.session.get_one(Round, round_id)
 
 
 def in_states(*states: str) -> Sequence[Round]:
-    """Every round of ours in one of these states, for the clock."""
+    """Return the rounds in these states, excluding imported ones."""
     query = select(Round).where(Round.state.in_(states), Round.imported.is_(False))
     return db.session.scalars(query.order_by(Round.id)).all()
 
@@ -102,25 +102,25 @@ ENROLLING = Round.id.in_(select(RoundEnrolment.round_id))
 
 
 def enrolling(*states: str) -> Sequence[Round]:
-    """Those of them whose voters are not all written yet."""
+    """Return the rounds in these states whose voter rows are not all written yet."""
     query = select(Round).where(Round.state.in_(states), ENROLLING)
     return db.session.scalars(query.order_by(Round.id)).all()
 
 
 def with_key(*states: str) -> Sequence[Round]:
-    """Those of them whose private key is not destroyed yet."""
+    """Return the rounds in these states whose private key is not yet destroyed."""
     query = select(Round).where(Round.state.in_(states), HAS_KEY)
     return db.session.scalars(query.order_by(Round.id)).all()
 
 
 def without_notice(*states: str) -> Sequence[Round]:
-    """Those of ours without a D3 yet."""
+    """Return the rounds in these states that have no D3 notice yet, excluding imported ones."""
     query = select(Round).where(Round.state.in_(states), WITHOUT_NOTICE)
     return db.session.scalars(query.order_by(Round.id)).all()
 
 
 def of_cycle(cycle_id: int) -> Sequence[Round]:
-    """A cycle's rounds, oldest first."""
+    """Return a cycle's rounds, oldest first."""
     return db.session.scalars(*_select_of_cycle(cycle_id)).all()
 
 
@@ -131,7 +131,7 @@ def _select_of_cycle(cycle_id: int) -> Select[Round]:
 
 
 def of_place(place_id: int, *states: str) -> Sequence[Round]:
-    """A community's rounds in these states, newest first."""
+    """Return a community's rounds in these states, newest first, excluding imported ones."""
     return db.session.scalars(*_of_place(place_id, states)).all()
 
 
@@ -143,30 +143,32 @@ def _of_place(place_id: int, states: Sequence[str]) -> Select[Round]:
 
 
 def unfinished(cycle_id: int) -> bool:
-    """Whether a round of the cycle still waits for something."""
+    """Return whether the cycle has a round that is neither adopted nor void."""
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """The same as a condition, for the clock."""
+    """Return a SQL condition that the cycle has a round that is neither adopted nor void."""
     query = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).where(SubjectRow.kind == Round.KIND)
     return query.where(SubjectRow.cycle_id == cycle_id, Round.state.in_(RUNNING)).exists()
 
 
 def next_number(place_id: int, cycle_id: int | None) -> int:
-    """The how-many-eth round of a cycle the next one is; without a cycle, of those imported."""
+    """Return the number of the cycle's next round or, if `cycle_id` is None, of the community's next imported
+    round.
+    """
     query = select(func.max(Round.number)).join(SubjectRow, SubjectRow.id == Round.id)
     same = SubjectRow.cycle_id.is_(None) if cycle_id is None else SubjectRow.cycle_id == cycle_id
     return (db.session.scalar(query.where(SubjectRow.place_id == place_id, same)) or 0) + 1
 
 
 def place_of(round_: Round) -> Place:
-    """The community."""
+    """Return the round's community."""
     return db.session.get_one(Place, round_.place_id)
 
 
 def projects(round_id: int) -> Sequence[RoundProject]:
-    """What is on the ballot, in the frozen order."""
+    """Return the round's projects in frozen order, including withdrawn ones."""
     return db.session.scalars(*_select_projects(round_id)).all()
 
 
@@ -177,20 +179,20 @@ def _select_projects(round_id: int) -> Select[RoundProject]:
 
 
 def turnout(round_id: int) -> dict[str, int]:
-    """How many have voted, by channel. Public at any time; a choice is not in it."""
+    """Return the number of voters by channel, omitting unused channels. This is public at all times."""
     counted = db.session.execute(*_turnout(round_id)).one()._asdict()
     return {channel: voted for channel, voted in counted.items() if voted}
 
 
 @built_once
 def _turnout(round_id: int) -> Executable:
-    """Not grouped: for that SQLite sorts all the marks."""
+    """Build the turnout query with filtered counts; GROUP BY would make SQLite sort all the marks."""
     each = (func.count().filter(RollMark.channel == one).label(one) for one in sorted(CHANNELS))
     return select(*each).where(RollMark.round_id == round_id)
 
 
 def proposals_of(round_id: int) -> Sequence[Proposal]:
-    """The proposals on a round's ballot, in its order."""
+    """Return the proposals on the round's ballot, in frozen order."""
     query = select(Proposal).join(RoundProject, RoundProject.proposal_id == Proposal.id)
     return db.session.scalars(
         query.where(RoundProject.round_id == round_id).order_by(RoundProject.place)
@@ -198,39 +200,39 @@ def proposals_of(round_id: int) -> Sequence[Proposal]:
 
 
 def marks_for_root(round_id: int) -> Sequence[tuple[str, str, bytes]]:
-    """Each mark: the entry's random code, channel, salt."""
+    """Return (roll entry's random code, channel, salt) for each roll mark: the input to the mark root."""
     query = select(RollEntry.code, RollMark.channel, RollMark.salt)
     query = query.join(RollEntry, RollEntry.id == RollMark.entry_id).where(RollMark.round_id == round_id)
     return [(row[0], row[1], row[2]) for row in db.session.execute(query)]
 
 
 def sealed(round_id: int) -> Sequence[tuple[bytes, bytes]]:
-    """Each sealed ballot with its salt, without its voter."""
+    """Return (ciphertext, salt) for each sealed ballot, without its voter."""
     query = select(SealedBallot.sealed, SealedBallot.salt).where(SealedBallot.round_id == round_id)
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def sealed_count(round_id: int) -> int:
-    """How many there are."""
+    """Count the round's sealed ballots."""
     query = select(func.count()).select_from(SealedBallot).where(SealedBallot.round_id == round_id)
     return db.session.scalar(query) or 0
 
 
 def records(round_id: int) -> Sequence[tuple[str, str]]:
-    """The cast-vote records: random id and content, by id."""
+    """Return (random id, content) for each cast-vote record, sorted by id."""
     query = select(CastVoteRecord.id, CastVoteRecord.content).where(CastVoteRecord.round_id == round_id)
     return [(row[0], row[1]) for row in db.session.execute(query.order_by(CastVoteRecord.id))]
 
 
 def contents(round_id: int) -> Sequence[tuple[str, int]]:
-    """Distinct contents of cast-vote records, and how many ballots say each."""
+    """Return each distinct cast-vote record content with the number of records that have it."""
     query = select(CastVoteRecord.content, func.count()).where(CastVoteRecord.round_id == round_id)
     grouped = query.group_by(CastVoteRecord.content).order_by(CastVoteRecord.content)
     return [(row[0], row[1]) for row in db.session.execute(grouped)]
 
 
 class ResultRow(NamedTuple):
-    """One project of a result."""
+    """A project with its tally and allocation, which are None until decided."""
 
     project: RoundProject
     tally: Tally | None
@@ -238,7 +240,7 @@ class ResultRow(NamedTuple):
 
 
 def result(round_id: int) -> Sequence[ResultRow]:
-    """Every project with its tally and allocation, in the order of the rule."""
+    """Return every project with its tally and allocation, in the counting rule's order."""
     return [ResultRow(*row) for row in db.session.execute(*_result(round_id))]
 
 
@@ -254,7 +256,7 @@ def _result(round_id: int) -> Executable:
 
 
 def listed(place_id: int, year: int) -> Sequence[Round]:
-    """The rounds of a community's cycle of `year`, newest first."""
+    """Return the rounds of a community's cycle for `year`, newest first."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.join(Cycle, Cycle.id == SubjectRow.cycle_id)
     query = query.where(SubjectRow.place_id == place_id, Cycle.year == year)
@@ -262,21 +264,21 @@ def listed(place_id: int, year: int) -> Sequence[Round]:
 
 
 def imported(place_id: int) -> Sequence[Round]:
-    """The rounds a community brought in from elsewhere, newest first."""
+    """Return a community's latest 100 fully imported rounds, newest first."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(SubjectRow.place_id == place_id, Round.imported, ~HALF_IMPORTED)
     return db.session.scalars(query.order_by(Round.id.desc()).limit(100)).all()
 
 
 def half_imported(place_id: int, digest: bytes) -> Round | None:
-    """The round of a file that was not stored to its end."""
+    """Return the community's unfinished import of the file with this digest, or None."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(SubjectRow.place_id == place_id, HALF_IMPORTED, Round.frozen_hash == digest)
     return db.session.scalars(query.limit(1)).first()
 
 
 def resolved(proposal_id: int) -> tuple[RoundProject, Allocation] | None:
-    """How a proposal stood on the ballot of the counted or adopted round, newest first."""
+    """Return a proposal's ballot row and allocation in its latest counted or adopted round, or None."""
     row = db.session.execute(*_select_resolved(proposal_id)).first()
     return (row[0], row[1]) if row else None
 
@@ -294,7 +296,7 @@ def _select_resolved(proposal_id: int) -> Select[RoundProject, Allocation]:
 
 
 def on_ballot_of(proposal_id: int) -> tuple[ResultRow, Round] | None:
-    """A proposal's line in the newest round that it is or was on the ballot of: one statement."""
+    """Return a proposal's result row and the latest round that had it on the ballot, or None. One query."""
     row = db.session.execute(*_on_ballot_of(proposal_id)).first()
     return (ResultRow(row[0], row[1], row[2]), row[3]) if row else None
 
@@ -313,7 +315,7 @@ def _on_ballot_of(proposal_id: int) -> Executable:
 
 
 def notice_of(round_id: int) -> Notice | None:
-    """The newest D3 that speaks of the round."""
+    """Return the round's latest D3 notice, or None."""
     return db.session.scalars(*_notice_of(round_id)).first()
 
 
@@ -325,7 +327,7 @@ def _notice_of(round_id: int) -> Select[Notice]:
 
 
 def noticed_by(proposal_id: int, notice_id: int) -> int | None:
-    """The round that a D3 about a proposal speaks of: the newest whose result was posted by then."""
+    """Return the id of the round that a D3 notice concerns: the proposal's latest round posted by then, or None."""
     return db.session.scalar(*_select_noticed_by(proposal_id, notice_id))
 
 
@@ -339,13 +341,13 @@ def _select_noticed_by(proposal_id: int, notice_id: int) -> Select[int]:
 
 
 def tie_lot(round_id: int) -> Lot | None:
-    """The lot between equals, if one was needed."""
+    """Return the round's tie-breaking draw, or None if none was needed."""
     query = select(Lot).where(Lot.subject_id == round_id, Lot.subject_kind == "round", Lot.purpose == "tie")
     return db.session.scalar(query.order_by(Lot.id.desc()).limit(1))
 
 
 def select_to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
-    """The statement for it."""
+    """Build a query for the open rounds in which these roll entries can vote and have not, by closing time."""
     marked = exists().where(RollMark.round_id == Round.id, RollMark.entry_id == RoundVoter.entry_id)
     query = (
         select(Round)
@@ -362,7 +364,9 @@ def select_to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
 def for_desk(
     paths: Sequence[str], since: datetime | None = None
 ) -> Sequence[tuple[Round, VoidRequest | None]]:
-    """Rounds below these paths that run, or were voided `since`, with the motion to void that waits."""
+    """Return (round, pending motion to void) for rounds under these area paths that are running or were voided
+    after `since`.
+    """
     lately = (Round.state == "void") & (Round.state_since > since) if since else false()
     query = (
         select(Round, VoidRequest)
@@ -375,7 +379,7 @@ def for_desk(
 
 
 def need_not_vote(round_id: int, entries: Sequence[int]) -> set[int]:
-    """Of these roll entries: whose vote, or whose household's, is there already, and who is not on the round's roll."""
+    """Return the given roll entry ids that need no reminder: they or their household voted, or they have no vote."""
     waiting = db.session.scalars(*_select_need_not_vote(round_id, entries))
     return set(entries) - set(waiting)
 

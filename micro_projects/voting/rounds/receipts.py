@@ -1,8 +1,8 @@
-"""The receipt (回执) of a ballot: a code that its voter alone sees and finds the published record by. Pure.
+"""Ballot receipts (回执): a code known only to the voter, with which they find their published record. Pure.
 
-Published is SHA-256(tag ‖ code ‖ word): whoever casts keeps the code and may add a word of their own, so that two
-voters cannot be given the same record. 115 random bits and a check character, by which a mistyped code is told from
-one that is in no record (5-voting: Secrecy).
+The record carries SHA-256(tag ‖ code ‖ word). The optional word is chosen by the voter, so that two voters cannot
+be shown the same record. The code has 115 random bits and a check character, which distinguishes a typo from a
+missing record.
 """
 
 from __future__ import annotations
@@ -16,16 +16,16 @@ from micro_projects.kernel import base32
 
 _TAG = b"micro-projects ballot receipt v1\x00"
 LENGTH = 24
-"""Characters, the last of them the check."""
+"""The length of a receipt code, including its check character."""
 UNCHECKED = 26
-"""Characters of earlier receipts, which have no check."""
+"""The length of receipt codes from earlier releases, which have no check character."""
 
 
 @dataclass(frozen=True, slots=True)
 class Receipt:
-    """`code` is shown to its voter, in groups of characters; `hash` (hex) is sealed with the ballot.
+    """A receipt: `code` is shown to the voter and `hash` (hex) is encrypted with the ballot.
 
-    `seal` tells the sealed ballot it belongs to from one that took its place.
+    `seal` identifies the sealed ballot, to detect that a later one replaced it.
     """
 
     code: str
@@ -34,13 +34,17 @@ class Receipt:
 
 
 def new(word: str, code: str = "") -> Receipt:
-    """A new receipt for a ballot whose voter added `word` (may be empty); `code`: a plain one of `repeated`."""
+    """Create a receipt for the voter's check `word` (may be empty), with a random code or the `code` from
+    `repeated`.
+    """
     plain = code or base32.generate_code(LENGTH)
     return Receipt(base32.grouped(plain, 4), hash_of(plain, word))
 
 
 def repeated(key: str, *said: object) -> str:
-    """The same plain code whenever the same is said: a ballot that is sent twice has one receipt."""
+    """Derive a receipt code deterministically from `key` and `said`, so that a ballot submitted twice has one
+    receipt.
+    """
     told = "\x00".join(str(one) for one in said).encode()
     for turn in range(1000):
         drawn = hmac.digest(key.encode(), _TAG + bytes([turn >> 8, turn & 255]) + told, "sha256")
@@ -51,7 +55,7 @@ def repeated(key: str, *said: object) -> str:
 
 
 def is_whole(code: str) -> bool:
-    """Whether a typed code can be one of ours: else it was mistyped."""
+    """Return whether a typed receipt code is well formed, in the current or the earlier format."""
     plain = base32.normalize_code(code)
     return base32.is_valid_code(plain, LENGTH) or (
         len(plain) == UNCHECKED and set(plain) <= set(base32.ALPHABET)
@@ -59,7 +63,10 @@ def is_whole(code: str) -> bool:
 
 
 def hash_of(code: str, word: str) -> str:
-    """What the record of that code and word carries (hex); spaces, dashes and case of the code do not matter."""
+    """Return the hex hash that the record for this code and word carries.
+
+    Spaces, dashes and case in the code are ignored.
+    """
     plain = base32.normalize_code(code)
     said = unicodedata.normalize("NFC", word.strip())
     return hashlib.sha256(_TAG + plain.encode() + b"\x00" + said.encode()).hexdigest()

@@ -1,4 +1,4 @@
-"""What a ballot says, as bytes and back: canonical JSON, the same sealed, stored and published. Pure."""
+"""Serialise ballot content as canonical JSON, the format used for encryption, storage and publication. Pure."""
 
 from __future__ import annotations
 
@@ -13,24 +13,27 @@ from micro_projects.voting.counting.figures import exact
 
 _BLOCK = 64
 _HASH = 64
-"""Characters of a receipt's SHA-256."""
+"""The length of a receipt's SHA-256 in hex."""
 
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """A ballot and the hash of its receipt (hex), empty where none was given."""
+    """A ballot and its receipt's hash in hex; the hash is empty if no receipt was given."""
 
     ballot: Ballot
     receipt: str = ""
 
 
 def payload(round_hash: bytes, content: Content) -> bytes:
-    """What is sealed. It names its round, so that no sealed ballot can be moved into another."""
+    """Return the plaintext to encrypt.
+
+    It includes the round's hash, so that a ballot cannot be moved to another round.
+    """
     return canonical.dump(_value(content) | {"round": round_hash.hex()})
 
 
 def opened(payload: bytes, round_hash: bytes) -> Content:
-    """What an opened ballot says; ValueError when it is of another round."""
+    """Parse a decrypted ballot. Raises ValueError if it belongs to another round."""
     value: Any = canonical.load(payload)
     if value["round"] != round_hash.hex():
         raise ValueError("a ballot of another round")
@@ -38,24 +41,24 @@ def opened(payload: bytes, round_hash: bytes) -> Content:
 
 
 def size_for(round_hash: bytes, codes: Sequence[str], points: int) -> int:
-    """Bytes that hold any ballot of the round, whatever it chooses (`points`: how many it may give, or 0)."""
+    """Return the padded size in bytes that fits any ballot of the round. `points` is the points limit, or 0."""
     most = Ballot(tuple(codes), (points,) * len(codes) if points else ())
     needed = len(payload(round_hash, Content(most, "0" * _HASH))) + 4
     return -(-needed // _BLOCK) * _BLOCK
 
 
 def record(content: Content) -> str:
-    """A ballot as a cast-vote record keeps it."""
+    """Serialise a ballot and its receipt hash as the content of a cast-vote record."""
     return canonical.dump(_value(content)).decode()
 
 
 def read(text: str) -> Content:
-    """What a cast-vote record says."""
+    """Parse a cast-vote record's content into its ballot and receipt hash."""
     return _content(canonical.load(text.encode()))
 
 
 def ballot(text: str) -> Ballot:
-    """The ballot of a cast-vote record."""
+    """Parse a cast-vote record's content and return only the ballot."""
     return read(text).ballot
 
 

@@ -1,4 +1,4 @@
-"""The roots of a round's roll marks and sealed ballots: figured before the closing act, looked over within it."""
+"""Merkle roots of a round's roll marks and sealed ballots: computed before the closing transaction, verified in it."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Salts = tuple[Sequence[bytes], Sequence[bytes]]
 
 @dataclass(frozen=True, slots=True)
 class Roots:
-    """Both roots, and the salts of all marks and ballots that they were figured from."""
+    """The Merkle roots of the marks and the ballots, with the salts of the rows they were computed from."""
 
     marks: bytes
     ballots: bytes
@@ -27,7 +27,10 @@ class Roots:
 
 
 def figure(round_: Round) -> Roots:
-    """As the round stands now; the salts are read first, so that whatever changes meanwhile shows in them."""
+    """Compute the round's current mark and ballot roots.
+
+    Salts are read first, so that `still` detects any later change.
+    """
     salts = _salts(round_.id)
     marks = _root(
         hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": code})).digest()
@@ -38,7 +41,10 @@ def figure(round_: Round) -> Roots:
 
 
 def still(round_: Round, ahead: Roots | None) -> Roots:
-    """Those figured ahead when nothing was cast, replaced or handed in since: each time, a salt is drawn anew."""
+    """Return the precomputed roots `ahead` if they are still current, else recompute them.
+
+    Every cast or hand-in draws a new salt, so equal salts mean that nothing changed.
+    """
     return ahead if ahead is not None and ahead.salts == _salts(round_.id) else figure(round_)
 
 
@@ -46,10 +52,10 @@ def _salts(round_id: int) -> Salts:
     marks = select(RollMark.salt).where(RollMark.round_id == round_id).order_by(RollMark.entry_id)
     ballots = select(SealedBallot.salt).where(SealedBallot.round_id == round_id)
     db.session.flush()
-    plainly = db.session.connection().scalars  # a session takes twice as long over each row
+    plainly = db.session.connection().scalars  # The ORM session would take twice as long per row.
     return plainly(marks).all(), plainly(ballots.order_by(SealedBallot.entry_id)).all()
 
 
 def _root(salted: Iterable[bytes]) -> bytes:
-    """Merkle root (RFC 6962) over salted hashes in ascending order: the order tells nothing."""
+    """Return the Merkle root (RFC 6962) of salted hashes, sorted so that their order reveals nothing."""
     return merkle.root_of(merkle.leaf_hash(one) for one in sorted(salted))

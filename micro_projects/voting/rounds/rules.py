@@ -1,4 +1,4 @@
-"""A round's transition table and its rules (P10–P13, 5-voting): pure."""
+"""A round's state machine and pure rules (P10–P13)."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from micro_projects.kernel.state_machine import CLOCK, Machine, step
 from micro_projects.proposals.conditions.rules import CONDITIONS as P10
 
 COUNT = "count"
-"""The holder of the step that the counting rule takes: no person, not the clock."""
+"""The holder of transitions decided by the counting rule, rather than by a person or the scheduler."""
 
 _BEFORE_ADOPTED = ("frozen", "open", "closed", "entering", "reconciled", "counted")
 
@@ -29,10 +29,11 @@ MACHINE = Machine(
         step("entering", "reconcile", "reconciled", CLOCK, "P11"),
         step("reconciled", "count", "counted", COUNT, "P11"),
         step("counted", "adopt", "adopted", "moderator", "P12"),
-        # the council resolves instead of the residents: the pack says so, or too few voted twice
+        # The council decides instead of the residents: by the cycle rules, or after turnout was too low
+        # twice.
         step("frozen", "resolve", "adopted", "moderator", "P12"),
         step("reconciled", "resolve", "adopted", "moderator", "P12"),
-        # a round held elsewhere is brought in as counted, with its ballots
+        # A round held elsewhere is imported as counted, with its ballots.
         step("frozen", "bring_in", "counted", "worker admin", "import"),
         *(step(s, "void", "void", "moderator", "P12") for s in _BEFORE_ADOPTED),
         step("adopted", "void", "void", "officer district panel", "D3"),
@@ -49,20 +50,20 @@ STATES = {
     "adopted": N_("结果已确认"),
     "void": N_("本轮作废"),
 }
-"""What people read for each state."""
+"""The display label of each state."""
 RUNNING = ("frozen", "open", "closed", "entering", "reconciled", "counted")
-"""States in which a round still waits for something."""
+"""The states of a round that is neither adopted nor void."""
 COUNTED = ("counted", "adopted")
 
 CHANNELS = pack_rules.CHANNELS
 FORMS = pack_rules.FORMS
 RULES = pack_rules.RULES
-"""Ballot forms, as people read them (`ballot_rules.FORMS` says what each allows)."""
+"""Display labels of the counting rules."""
 
 ANNOUNCED = timedelta(days=3)
-"""How long before the voting phase begins a round freezes at the earliest: nobody needs to guess the list."""
+"""How long before the voting phase a round may freeze, so that its project list is known in advance."""
 WAITING = ("submitted", "seconded", "screened_in", "deliberating")
-"""A proposal in one of these may still be advanced: the round waits for it, but not for ever."""
+"""States of a proposal that may still be advanced; the round waits for these, up to a deadline."""
 
 GROUNDS = {
     "roll": N_("名册有错，影响了投票资格"),
@@ -74,19 +75,19 @@ GROUNDS = {
     "key": N_("开票钥匙找不回来，选票永远打不开"),
     "objection": N_("经异议认定程序有误"),
 }
-"""Procedural grounds on which a round may be voided; liking the result is none."""
+"""The procedural grounds for voiding a round. Disliking the result is not one."""
 GROUNDS_WITHOUT_VOTE = ("list", "counting")
-"""Those that are offered where the pack has the council resolve."""
+"""The grounds offered when the cycle rules have the council decide."""
 ROLL_DAYS = 3
-"""Working days for putting the roll right, before the round after one that was voided for it is frozen."""
+"""Working days allowed for correcting the roll, after a round is voided for it, before the next one freezes."""
 REPEAT_DAYS = 30
-"""Within so many days of a void the next round opens (P12), or it is said that none does."""
+"""Days after a void within which the next round opens (P12), or it is published that none will."""
 UNDER_REVIEW = ("refused", "reconsidering")
-"""States of a proposal whose money is kept, and may yet come back."""
+"""States of a refused proposal whose money is still reserved and may yet be released."""
 NOT_REPEATED = "round.not_repeated"
-"""The disclosure that no round follows a void one, for want of money or of a text that can be approved."""
+"""The log entry kind for a void round that is not repeated, for lack of money or of an approvable proposal."""
 UPHELD = "objection"
-"""The one ground that no motion names: an objection against D3 was upheld."""
+"""The one ground that no motion can cite: an upheld objection against D3."""
 
 NO_ROUND = Refusal("no_round", N_("没有这个投票轮次。"), N_("请从社区主页或年度页面查找。"), 404)
 NO_PLACE = Refusal(
@@ -179,45 +180,51 @@ FRACTION_OF_FEN = Refusal(
 
 
 def barred(channels: str, channel: str, marked: str | None) -> Refusal | None:
-    """What keeps a voter from casting by `channel`; `marked` is the one by which they did before."""
+    """Return the reason why a voter cannot cast by `channel`, or None.
+
+    `marked` is the channel they already used, if any.
+    """
     if marked == "paper":
         return PAPER_IS_IN
     return NOT_ON_WEB if channel == "web" and channel not in channels.split() else None
 
 
 def require_in_time(state: str, opens_at: datetime, closes_at: datetime, now: datetime) -> None:
-    """A ballot is in time from the opening minute until before the closing one, and only while open."""
+    """Raise `Refused` unless the round's state is open and `opens_at` ≤ `now` < `closes_at`."""
     require(state != "void", ROUND_VOID)
     require(state != "frozen" and now >= opens_at, NOT_OPEN_YET, opens=opens_at)
     require(state == "open" and now < closes_at, ROUND_CLOSED, closes=closes_at)
 
 
 def overshoot(share: int, budget: Money, reserve: Money) -> int:
-    """The allowance in basis points of the budget: as the pack says, or less, so that the reserve can pay all of it."""
+    """Return the overshoot allowance in basis points of the budget: `share`, capped at what the reserve can pay."""
     return min(share, reserve.fen * 10_000 // budget.fen) if budget else 0
 
 
 def enough(voted: int, roll: int, min_turnout: int) -> bool:
-    """Whether turnout reaches `min_turnout` basis points of the roll, exactly; nobody is always too few."""
+    """Return whether turnout reaches `min_turnout` basis points of the roll. Zero voters are never enough."""
     return voted > 0 and voted * 10_000 >= min_turnout * roll
 
 
 ON_TIME = timedelta(minutes=15)
-"""The clock never comes at the very instant: so long after the closing minute it is still on time."""
+"""How long after the closing time the scheduler still counts as punctual."""
 
 
 def extended_until(closes_at: datetime, days: int, now: datetime) -> datetime:
-    """When a round with too few voters closes: `days` after its closing minute, or after a late extension."""
+    """Return the closing time after a low-turnout extension: `days` after `closes_at`, or after `now` if the job
+    ran late.
+    """
     return (closes_at if now - closes_at <= ON_TIME else now) + timedelta(days=days)
 
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """What P10 asks of one proposal.
+    """A proposal's readiness for the ballot (P10).
 
-    `gate`: D2 let go and no open objection · `same_text`: the version in force is the one D2 disclosed ·
-    `conditions`: risk (high: hearing held), legality, consent, maintainer, each met · `excluded`: another of its
-    exclusive group was approved in a round that is void, or may still be.
+    `gate`: released from D2 with no open objection.
+    `same_text`: the current version is the one disclosed in D2.
+    `conditions`: those met among risk (a hearing, if high), legality, consent and maintainer.
+    `excluded`: another proposal of its exclusive group was, or may still be, approved from a void round.
     """
 
     state: str
@@ -229,7 +236,7 @@ class Standing:
 
     @property
     def ready(self) -> bool:
-        """Whether it may go on the ballot; what was on a voided one goes on the next."""
+        """Whether the proposal can go on the ballot. One returned from a void round can, unless excluded."""
         if self.excluded:
             return False
         if self.state == "on_ballot":
@@ -238,12 +245,12 @@ class Standing:
 
     @property
     def waits(self) -> bool:
-        """Whether it may still become ready."""
+        """Whether the proposal is not ready but may still become so."""
         return not self.ready and not self.excluded and self.state in ("advanced", *WAITING)
 
     @property
     def back_in_vain(self) -> bool:
-        """Whether it came back from a void round and can go on no other."""
+        """Whether the proposal returned from a void round but is excluded from the next."""
         return self.excluded and self.state == "on_ballot"
 
 
@@ -251,34 +258,36 @@ CONDITIONS = frozenset(P10)
 
 
 def may_freeze(standings: Collection[Standing], must_at: datetime | None, now: datetime) -> bool:
-    """P10: something is ready, and nothing waits any more, or the time to wait is over."""
+    """Return whether a round may freeze (P10): a proposal is ready, and none is awaited or `must_at` has passed."""
     ready = any(s.ready for s in standings)
     waits = any(s.waits for s in standings)
     return ready and (not waits or (must_at is not None and now >= must_at))
 
 
 def opening(voting_starts: datetime, now: datetime, zone: ZoneInfo) -> datetime:
-    """When a round frozen now opens: with the voting phase, or when that has begun, at the next midnight."""
+    """Return when a round frozen now opens: at the start of the voting phase or, if that has begun, next midnight."""
     if now < voting_starts:
         return voting_starts
     return midnight(now.astimezone(zone).date(), zone, 1).astimezone(UTC)
 
 
 class EveryDay(Calendar):
-    """The days of a vote: weekends and holidays count as all others."""
+    """A calendar for voting periods, in which weekends and holidays count like other days."""
 
     def is_working_day(self, day: date) -> bool:
-        """Each does."""
+        """Return True for every day."""
         return True
 
 
 def repeat_by(voided: datetime, zone: ZoneInfo) -> datetime:
-    """When the round after a void one waits for nothing any more: frozen then, it opens in time."""
+    """Return the latest time to freeze the repeat of a round voided at `voided`, so that it opens within
+    `REPEAT_DAYS`.
+    """
     return midnight(voided.astimezone(zone).date(), zone, REPEAT_DAYS - 1).astimezone(UTC)
 
 
 def number_due(now: datetime, zone: ZoneInfo) -> datetime:
-    """When the named public number is known: the first evening draw after now, that day's if it is before 20:00."""
+    """Return when the next public lottery number is known: 22:00 today if it is before 20:00, else 22:00 tomorrow."""
     local = now.astimezone(zone)
     day = local.date() + timedelta(days=local.hour >= 20)
     return datetime.combine(day, time(22), zone).astimezone(UTC)

@@ -1,4 +1,4 @@
-"""What everybody on the roll is told of a vote: that it began, that it ends tomorrow, what came of it."""
+"""Announcements to everyone on the roll: voting opened, closes tomorrow, was extended or voided, or has a result."""
 
 from __future__ import annotations
 
@@ -37,13 +37,13 @@ VOIDED_AGAIN = N_(
 NOT_REPEATED = N_("%(place)s第%(number)d轮居民投票作废以后，这一轮的项目不再重新投票。原因已经公开。")
 LONGER = N_("系统曾经无法访问，%(place)s的居民投票延长到%(closes)s截止；还没有投票的，请来投票。")
 VOTERS = "round.need_not_vote"
-"""Who is left out: whoever voted, or cannot."""
+"""The recipient filter that omits those who have voted or cannot vote."""
 A_DAY = timedelta(days=1)
 RESULT_IS_NEWS = timedelta(days=7)
 
 
 def began(round_: Round, now: datetime) -> None:
-    """Voting began."""
+    """Announce to those who can vote that voting has opened."""
     place = db.session.get_one(Place, round_.place_id)
     without_counter = {"web": BEGAN_ON_WEB, "web booth": BEGAN_WITH_BOOTHS}
     text = without_counter.get(round_.channels, BEGAN if round_.on_web else BEGAN_AT_COUNTER)
@@ -52,7 +52,7 @@ def began(round_: Round, now: datetime) -> None:
 
 
 def longer(round_: Round, now: datetime) -> None:
-    """It goes on, for an outage."""
+    """Announce to those who have not voted that voting is extended because of an outage."""
     place = db.session.get_one(Place, round_.place_id)
     sentence = build_message(LONGER, place=place.name, closes=round_.closes_at)
     occasion = f"until-{round_.closes_at:%Y%m%d}"
@@ -60,12 +60,12 @@ def longer(round_: Round, now: datetime) -> None:
 
 
 def _to_vote(round_: Round) -> str:
-    """The ballot; or the page that says how one votes."""
+    """Return the URL to announce: the ballot or, without web voting, the round's page."""
     return f"/rounds/{round_.code}/vote" if round_.on_web else f"/rounds/{round_.code}"
 
 
 def result(round_: Round, winners: int, now: datetime, *, with_office: bool = False) -> None:
-    """What was chosen; `with_office`: the sub-district decided on some in the council's place."""
+    """Announce the round's result. `with_office`: the sub-district decided some projects in the council's place."""
     place = db.session.get_one(Place, round_.place_id)
     resolved = RESOLVED_WITH_OFFICE if with_office else RESOLVED
     sentence = build_message(
@@ -76,17 +76,17 @@ def result(round_: Round, winners: int, now: datetime, *, with_office: bool = Fa
 
 
 def voided(round_: Round, again: bool, now: datetime) -> None:
-    """That it is void: to all alike, whether they voted or not."""
+    """Announce to the whole roll that the round is void and, with `again`, that it will be repeated."""
     _instead(round_, "void", VOIDED_AGAIN if again else VOIDED, now)
 
 
 def not_repeated(round_: Round, now: datetime) -> None:
-    """That nothing of a void round is voted on again."""
+    """Announce to the whole roll that a void round will not be repeated."""
     _instead(round_, "not-repeated", NOT_REPEATED, now)
 
 
 def _instead(round_: Round, occasion: str, words: str, now: datetime) -> None:
-    """What was told of the round before is told no further."""
+    """Expire the round's earlier announcements and, if residents were to vote in it, announce `words` instead."""
     earlier = update(Announcement).where(Announcement.subject_id == round_.id, Announcement.until > now)
     db.session.execute(earlier.values(until=now))
     if round_.without_vote:
@@ -99,12 +99,12 @@ def _instead(round_: Round, occasion: str, words: str, now: datetime) -> None:
 
 
 def _ends(round_: Round) -> str:
-    """The occasion: an extended vote ends twice."""
+    """Return the occasion key of the closing reminder. It includes the date, because an extended vote ends twice."""
     return f"ends-{round_.closes_at:%Y%m%d}"
 
 
 def ending(now: datetime) -> Iterator[Due]:
-    """Votes that end tomorrow, of which nobody was told."""
+    """Yield the open rounds that close within a day and have had no reminder for that date."""
     soon = [r for r in queries.in_states("open") if r.closes_at - A_DAY <= now < r.closes_at]
     told = announced([f"{r.id}-{_ends(r)}" for r in soon]) if soon else set()
     for one in soon:
@@ -113,7 +113,7 @@ def ending(now: datetime) -> Iterator[Due]:
 
 
 def tell(due: Due, now: datetime) -> None:
-    """Tell those who may still vote."""
+    """Remind those who have not voted that the due round is about to close."""
     round_ = queries.by_id(int(due.key.partition(":")[0]))
     require_due(round_.state == "open")
     place = db.session.get_one(Place, round_.place_id)

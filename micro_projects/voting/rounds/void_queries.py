@@ -1,4 +1,4 @@
-"""Requests to void a round, and whose consent they need."""
+"""Queries for motions to void a round and the consent they need."""
 
 from __future__ import annotations
 
@@ -20,29 +20,31 @@ from micro_projects.voting.rounds.rules import NO_VOID_REQUEST, RUNNING
 
 
 def open_void_request(round_id: int) -> VoidRequest | None:
-    """The motion to void that waits for the council, if there is one."""
+    """Return the round's pending motion to void, or None."""
     query = select(VoidRequest).where(VoidRequest.round_id == round_id, VoidRequest.carried.is_(None))
     return db.session.scalar(query.order_by(VoidRequest.id).limit(1))
 
 
 def request_or_refuse(round_id: int) -> VoidRequest:
-    """The motion to void that waits; refused when there is none."""
+    """Return the round's pending motion to void. Raises `Refused` if there is none."""
     return require_found(open_void_request(round_id), NO_VOID_REQUEST)
 
 
 def voided_before(cycle_id: int | None) -> int:
-    """How many rounds of a cycle were voided."""
+    """Count the cycle's void rounds."""
     query = select(func.count()).select_from(Round).join(SubjectRow, SubjectRow.id == Round.id)
     return db.session.scalar(query.where(SubjectRow.cycle_id == cycle_id, Round.state == "void")) or 0
 
 
 def needs_consent(round_: Round, request: VoidRequest) -> bool:
-    """Whether a motion waits for the district before it goes to the council: it would be a cycle's second void."""
+    """Return whether a motion to void still needs the district's consent, because the cycle already has a void
+    round.
+    """
     return request.consented_at is None and voided_before(round_.cycle_id) > 0
 
 
 def void_requests(place_id: int) -> Sequence[tuple[VoidRequest, Round]]:
-    """Motions to void that wait, with their round, while it is neither adopted nor void."""
+    """Return (motion, round) for the community's pending motions to void a running round."""
     query = (
         select(VoidRequest, Round)
         .join(Round, Round.id == VoidRequest.round_id)

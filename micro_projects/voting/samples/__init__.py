@@ -1,1 +1,4 @@
-"""The auditor's sample of marked voters."""
+"""Audit samples: an auditor randomly draws voters marked as having voted and asks whether they really did.
+
+Start with `actions.py`.
+"""

@@ -1,8 +1,7 @@
-"""The auditor's public sample of marked voters: drawn by lot, each asked whether they voted, the figures published.
+"""Draw an audit sample of marked voters, record whether each says they voted, and publish the totals.
 
-The lot's population are the salted fingerprints of all marks: whoever hashes them together finds the root that was
-disclosed at closing, so nobody can leave marks out that they made up. No name is published, and nobody is asked what
-they voted.
+The draw is over the salted hashes of all roll marks. Anyone can check that these give the root published at
+closing, so invented marks cannot be left out. No name is published, and no one is asked how they voted.
 """
 
 from __future__ import annotations
@@ -52,16 +51,20 @@ ASKED_HOME = N_(
 
 
 def marks(round_: Round) -> Mapping[str, int] | None:
-    """Every mark's fingerprint and whose it is; None before the closing. From then on they stay: no lock is needed."""
+    """Return each roll mark's hash → roll entry id, or None before closing.
+
+    Marks are then immutable, so no lock is needed.
+    """
     return Population(sample_queries.fingerprints(round_.id)) if round_.state in rules.AFTER else None
 
 
 def draw(
     by: Actor, round_: Round, size: int, now: datetime, ahead: Mapping[str, int] | None = None
 ) -> MarkSample:
-    """Prepare the lot over every mark's fingerprint; who is asked is known once its public number is.
+    """Create an audit sample of `size` marked voters and prepare its public draw; they are known once the number
+    is.
 
-    `ahead`: as `marks` found them before the act.
+    `ahead` is the result of `marks`, computed before the transaction.
     """
     permit(by, "sample.draw", round_.place_id, round_.path)
     require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)
@@ -89,7 +92,7 @@ def draw(
 
 
 def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
-    """The lot's number is known: the first so many are asked."""
+    """Record the first `size` drawn `members` as the sample's voters and ask them whether they voted."""
     sample = sample_queries.of_lot(lot.id)
     round_ = queries.by_id(sample.round_id)
     chosen = list(members[: sample.size])
@@ -103,12 +106,12 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
         build_message(ASKED_HOME if round_.unit == "household" else ASKED, round=round_.code),
         f"/rounds/{round_.code}/asked",
         now,
-        at_once=sample.size <= 100,  # a sample may be of all who voted, and an SMS costs money
+        at_once=sample.size <= 100,  # A sample may include every voter, and SMS costs money.
     )
 
 
 def answer(by: Actor, round_: Round, given: str, now: datetime) -> None:
-    """Whoever was drawn answers for themself, in every sample that waits for it."""
+    """Record a sampled voter's own answer ("yes" or "no") in every sample that awaits it."""
     permit(by, "sample.answer", round_.place_id, round_.path)
     require(given in ("yes", "no"), rules.UNKNOWN_ANSWER)
     mine = sample_queries.asked_of(round_.id, by.id)
@@ -119,7 +122,9 @@ def answer(by: Actor, round_: Round, given: str, now: datetime) -> None:
 
 
 def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: datetime) -> None:
-    """The auditor asked at the door or by telephone."""
+    """Record the answer that the auditor obtained, in person or by phone, from the voter at `rank` in sample
+    `number`.
+    """
     permit(by, "sample.draw", round_.place_id, round_.path)
     require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)
     require(given in rules.ANSWERS, rules.UNKNOWN_ANSWER)
@@ -134,12 +139,15 @@ def _record(
     require(sample.reported_at is None, rules.REPORTED)
     require(asked.answer in (None, "unreached"), rules.ANSWERED)
     asked.answer, asked.answered_at, asked.by_id = given, now, by.id
-    # the journal says that somebody answered, not what
+    # The audit trail records that someone answered, not the answer.
     journal.write_audit_entry(by, "sample.answer", round_.ref, now, sample=sample.number, rank=asked.rank)
 
 
 def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
-    """Publish how many were asked, confirmed, denied, not reached; denials become a finding."""
+    """Publish a sample's totals (asked, confirmed, denied, not reached); denials raise an audit finding.
+
+    Raises `Refused` while any answer is missing.
+    """
     permit(by, "sample.draw", round_.place_id, round_.path)
     require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)
     sample = sample_queries.sample(round_.id, number)
@@ -171,7 +179,7 @@ _NAMES = {"yes": "confirmed", "no": "denied", "unreached": "unreached"}
 
 
 def for_auditor(by: Actor, round_: Round, number: int) -> MarkSample:
-    """One sample, for who may see whom it asks."""
+    """Return the round's audit sample with this number. Raises `Refused` unless `by` is an independent auditor."""
     permit(by, "sample.draw", round_.place_id, round_.path)
     require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)
     return sample_queries.sample(round_.id, number)

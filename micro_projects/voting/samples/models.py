@@ -1,4 +1,4 @@
-"""The auditor's public sample of marked voters: who was drawn, and whether they say they voted. Never what."""
+"""Models for audit samples: who was drawn and whether they say they voted, never how."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class MarkSample(Base):
-    """One sample of a round's marked voters, drawn by a public lot over the marks' fingerprints."""
+    """An audit sample of a round's marked voters, chosen by a public draw over the marks' hashes."""
 
     __tablename__ = "mark_sample"
     __table_args__ = (
@@ -21,7 +21,7 @@ class MarkSample(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     round_id: Mapped[int] = mapped_column(ForeignKey("round.id"))
     number: Mapped[int]
-    """From 1."""
+    """Sequence number within the round, from 1."""
     lot_id: Mapped[int] = mapped_column(ForeignKey("lot.id"), unique=True)
     population: Mapped[int]
     size: Mapped[int]
@@ -31,7 +31,7 @@ class MarkSample(Base):
 
 
 class MarkAsked(Base):
-    """A marked voter who was drawn. `answer`: ``yes``, they voted so; ``no``, they did not; ``unreached``."""
+    """A sampled voter. `answer` is ``yes`` (voted as marked), ``no``, ``unreached``, or None if not yet asked."""
 
     __tablename__ = "mark_asked"
     __table_args__ = (
@@ -43,12 +43,12 @@ class MarkAsked(Base):
 
     sample_id: Mapped[int] = mapped_column(ForeignKey("mark_sample.id"), primary_key=True)
     rank: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
-    """In the lot's order, from 1."""
+    """Position in the draw, from 1."""
     entry_id: Mapped[int] = mapped_column(ForeignKey("roll_entry.id"), index=True)
     answer: Mapped[str | None]
     answered_at: Mapped[datetime | None]
     by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """The voter themself, or the auditor who asked."""
+    """Who recorded the answer: the voter or the auditor."""
 
 
 for table in ("mark_sample", "mark_asked"):
@@ -62,7 +62,7 @@ add_check_trigger(
         "OR NEW.size <> OLD.size OR NEW.population <> OLD.population"
     ),
 )
-# Only the lot says who is asked, and nobody's answer changes once it was reported; a yes or no stays as given.
+# Only drawn voters can be asked. A yes or no is final, and no answer changes after the report.
 add_check_trigger(
     "mark_asked_drawn",
     "mark_asked",

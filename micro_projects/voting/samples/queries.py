@@ -1,4 +1,4 @@
-"""Reading samples of marked voters: the marks' fingerprints, who was drawn, what they answered."""
+"""Queries for audit samples: mark hashes, drawn voters and their answers."""
 
 from __future__ import annotations
 
@@ -22,28 +22,31 @@ from micro_projects.voting.samples.rules import NO_SAMPLE
 
 
 def fingerprints(round_id: int) -> dict[str, int]:
-    """Each mark's salted hash (hex) with its roll entry: the leaves of the root disclosed at closing."""
+    """Map each roll mark's salted hash (hex) to its roll entry id.
+
+    These are the leaves of the root published at closing.
+    """
     query = select(RollEntry.code, RollMark.channel, RollMark.salt, RollMark.entry_id)
     query = query.join(RollEntry, RollEntry.id == RollMark.entry_id).where(RollMark.round_id == round_id)
     return {fingerprint(row[0], row[1], row[2]): row[3] for row in db.session.execute(query)}
 
 
 def fingerprint(entry: str, channel: str, salt: bytes) -> str:
-    """SHA-256 of salt and mark, hex."""
+    """Return the hex SHA-256 of a salted roll mark."""
     return hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": entry})).hexdigest()
 
 
 class Counts(NamedTuple):
-    """How a sample stands."""
+    """An audit sample with its draw and answer totals."""
 
     sample: MarkSample
     lot: Lot
     answers: dict[str | None, int]
-    """Answer (None: not asked yet) → how many."""
+    """Answer → count; None counts those not yet asked."""
 
 
 def samples(round_id: int) -> list[Counts]:
-    """A round's samples, oldest first; two statements."""
+    """Return a round's audit samples with their answer totals, oldest first. Two queries."""
     query = select(MarkSample, Lot).join(Lot, Lot.id == MarkSample.lot_id)
     rows = db.session.execute(query.where(MarkSample.round_id == round_id).order_by(MarkSample.number)).all()
     counted: dict[int, dict[str | None, int]] = {}
@@ -55,24 +58,24 @@ def samples(round_id: int) -> list[Counts]:
 
 
 def sample(round_id: int, number: int) -> MarkSample:
-    """One of them; refused (404) when there is none."""
+    """Return the round's audit sample with this number. Raises `Refused` (404) if there is none."""
     query = select(MarkSample).where(MarkSample.round_id == round_id, MarkSample.number == number)
     return require_found(db.session.scalar(query), NO_SAMPLE)
 
 
 def of_lot(lot_id: int) -> MarkSample:
-    """The sample that a lot draws."""
+    """Return the audit sample that belongs to this random draw."""
     return db.session.scalars(select(MarkSample).where(MarkSample.lot_id == lot_id)).one()
 
 
 def asked(sample_id: int) -> Sequence[MarkAsked]:
-    """Who was drawn, in order."""
+    """Return a sample's `MarkAsked` rows in draw order."""
     query = select(MarkAsked).where(MarkAsked.sample_id == sample_id)
     return db.session.scalars(query.order_by(MarkAsked.rank)).all()
 
 
 class Drawn(NamedTuple):
-    """Somebody drawn, as the auditor needs to find them: masked name, grid, household, the channel marked."""
+    """A sampled voter as the auditor sees them: masked name, grid, household, marked channel and answer."""
 
     rank: int
     name: str
@@ -83,7 +86,7 @@ class Drawn(NamedTuple):
 
 
 def drawn(sample: MarkSample) -> list[Drawn]:
-    """Everybody drawn, in order; one statement."""
+    """Return the sample's voters with the details needed to find them, in draw order. One query."""
     grid = get_alias(Place, "grid")
     query = (
         select(
@@ -105,7 +108,9 @@ def drawn(sample: MarkSample) -> list[Drawn]:
 
 
 def living_apart(sample: MarkSample) -> dict[int, list[tuple[str, str]]]:
-    """By rank: name and household of who shares a drawn ballot, and no longer the household of who is listed."""
+    """Return, by rank, the (name, household) of members who share a sampled ballot but now live in another
+    household.
+    """
     listed = get_alias(RollEntry, "listed")
     shares = (RoundMember.round_id == sample.round_id) & (RoundMember.voter_id == MarkAsked.entry_id)
     query = (
@@ -124,12 +129,15 @@ def living_apart(sample: MarkSample) -> dict[int, list[tuple[str, str]]]:
 
 
 def waits(sample: MarkSample, asked: MarkAsked) -> bool:
-    """Whether a sample still takes somebody's answer."""
+    """Return whether the voter can still answer: the sample is unreported and they have not said yes or no."""
     return sample.reported_at is None and asked.answer in (None, "unreached")
 
 
 def asked_of(round_id: int, person_id: int) -> Sequence[tuple[MarkSample, MarkAsked, str]]:
-    """What a person, or their household, was asked about a round, with the channel marked: what waits, then newest."""
+    """Return (sample, row, marked channel) for each sample that drew the person or their household.
+
+    Those awaiting an answer come first, then the newest.
+    """
     query = (
         select(MarkSample, MarkAsked, RollMark.channel)
         .join(MarkAsked, MarkAsked.sample_id == MarkSample.id)

@@ -1,4 +1,4 @@
-"""Whom an auditor asks, and what may be asked (5-voting: Secrecy): pure."""
+"""Pure rules for audit samples: answers, allowed states and errors."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ from micro_projects.kernel.refusal import N_, Refusal
 PURPOSE = "marks"
 ANSWERS = {"yes": N_("是本人投的"), "no": N_("没有投过"), "unreached": N_("没有联系上")}
 OF_HOUSEHOLD = {"yes": N_("是本人或者家里人投的"), "no": N_("家里谁也没有投过")}
-"""What is answered where a household has one ballot."""
+"""Answer labels for household rounds."""
 AFTER = ("closed", "entering", "reconciled", "counted", "adopted")
-"""States in which marks no longer change."""
+"""Round states in which roll marks no longer change."""
 
 
 def answers(unit: str) -> dict[str, str]:
-    """The answers in words, by who has one ballot."""
+    """Return answer code → label for the voting `unit` (resident or household)."""
     return ANSWERS | OF_HOUSEHOLD if unit == "household" else ANSWERS
 
 

@@ -1,4 +1,4 @@
-"""Pages of the auditor's sample: figures for everybody, whom to ask for the auditor, the question for the drawn."""
+"""Routes for audit samples: public totals, the auditor's list of voters, and the sampled voter's question."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ from micro_projects.web.preview import publish
 
 
 class SampleForm(Form):
-    """How many are asked."""
+    """The size of a new audit sample."""
 
     size = IntegerField(_l("抽查人数"), validators=[required()])
     submit = SubmitField(lazy_pgettext("button", "公开抽签"))
 
 
 class AnswerForm(Form):
-    """Whether one voted."""
+    """A sampled voter's answer to whether they voted."""
 
     answer = RadioField(
         _l("名册上登记您投过票。是您本人投的吗？"),
@@ -48,7 +48,7 @@ class AnswerForm(Form):
 @bp.get("/rounds/<code>/samples")
 @allow("round.read")
 def samples(code: str) -> Any:
-    """What was drawn and answered, in figures."""
+    """Show the totals of the round's audit samples."""
     return _samples(queries.round_or_404(code), SampleForm(formdata=None))
 
 
@@ -76,7 +76,7 @@ def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) ->
 @bp.post("/rounds/<code>/samples")
 @allow("sample.draw")
 def draw(code: str) -> Any:
-    """Draw one; its population is disclosed now, its order once the public number is known."""
+    """Start an audit sample. Its population is published now, and its order once the public number is known."""
     round_, form, by = queries.round_or_404(code), SampleForm(), get_actor()
     marks = sample_actions.marks(round_)
     return handle_form(
@@ -91,7 +91,7 @@ def draw(code: str) -> Any:
 @bp.get("/rounds/<code>/samples/<int:number>")
 @allow("sample.draw")
 def sample(code: str, number: int) -> Any:
-    """Who was drawn, for the auditor who asks them."""
+    """Show the auditor the voters drawn in a sample."""
     return _drawn(queries.round_or_404(code), number)
 
 
@@ -116,7 +116,7 @@ def _drawn(round_: Round, number: int, refused: Refused | None = None) -> Respon
 @bp.post("/rounds/<code>/samples/<int:number>/<int:rank>/<answer>")
 @allow("sample.draw")
 def record(code: str, number: int, rank: int, answer: str) -> Any:
-    """What one of them said."""
+    """Record the answer that a sampled voter gave to the auditor."""
     round_, by = queries.round_or_404(code), get_actor()
     return handle_form(
         None,
@@ -129,7 +129,7 @@ def record(code: str, number: int, rank: int, answer: str) -> Any:
 @bp.post("/rounds/<code>/samples/<int:number>/report")
 @allow("sample.draw")
 def report(code: str, number: int) -> Any:
-    """Publish the figures."""
+    """Publish an audit sample's totals."""
     round_, by = queries.round_or_404(code), get_actor()
     return handle_form(
         None,
@@ -143,7 +143,7 @@ def report(code: str, number: int) -> Any:
 @bp.get("/rounds/<code>/asked")
 @allow("sample.answer")
 def asked(code: str) -> Any:
-    """The question, for whom was drawn."""
+    """Ask a sampled voter whether they voted."""
     return _asked(queries.round_or_404(code), AnswerForm(formdata=None))
 
 
@@ -171,7 +171,7 @@ def _asked(round_: Round, form: AnswerForm, refused: Refused | None = None) -> R
 @bp.post("/rounds/<code>/asked")
 @allow("sample.answer")
 def answer(code: str) -> Any:
-    """One's own answer."""
+    """Record the signed-in voter's answer to the audit question."""
     round_, form, by = queries.round_or_404(code), AnswerForm(), get_actor()
     return handle_form(
         form,

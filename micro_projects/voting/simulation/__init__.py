@@ -1,1 +1,4 @@
-"""What each rule would have funded."""
+"""Simulation: compare what each counting rule would have funded from a past round or an uploaded file.
+
+Start with `running.py`; the comparison itself is in `counting.comparing`.
+"""

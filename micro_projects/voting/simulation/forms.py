@@ -1,4 +1,4 @@
-"""What is compared: a counted round or a file, and what is supposed."""
+"""The form for choosing what to simulate."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from micro_projects.web.forms import Form, MoneyField, at_most, to_half_width
 
 
 class SimulationForm(Form):
-    """One source; budget and thresholds only where they should differ."""
+    """A counted round or a file to simulate, with an optional budget and score thresholds."""
 
     round = SelectField(_l("选择投票轮次"), validate_choice=False)
     file = FileField(
@@ -32,7 +32,7 @@ class SimulationForm(Form):
     submit = SubmitField(_l("比较"))
 
     def validate_thresholds(self, field: Any) -> None:
-        """Figures above nothing."""
+        """Require at most `MOST_THRESHOLDS` non-negative numbers."""
         try:
             found = self.least()
         except ValueError:
@@ -41,6 +41,6 @@ class SimulationForm(Form):
             raise ValidationError(field.gettext("最多三个不小于 0 的数。"))
 
     def least(self) -> list[Number]:
-        """What was typed, as figures; ValueError when they are none."""
+        """Parse the typed score thresholds. Raises ValueError if one is not a number."""
         typed = (self.thresholds.data or "").replace(",", " ").replace(",", " ").replace("、", " ")
         return [exact(text) for text in typed.split()]

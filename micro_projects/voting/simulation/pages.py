@@ -1,4 +1,4 @@
-"""The comparison of rules as its page shows it: what differs first, then side by side."""
+"""View data for the rule comparison page."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from micro_projects.voting.rounds.pages import amounts
 from micro_projects.voting.simulation.running import Source
 
 ELSEWHERE = ""
-"""The part of projects whose text names no grid."""
+"""The grid key for projects whose location names no grid."""
 
 
 @dataclass(frozen=True, slots=True)
 class Side:
-    """One rule: its name, its figures as people read them, and how it differs."""
+    """One rule's name, formatted figures and difference from the base rule."""
 
     name: str
     base: bool
@@ -38,7 +38,7 @@ class Side:
 
 @dataclass(frozen=True, slots=True)
 class Compared:
-    """The whole comparison. `rows`: by project, one mark a result; `spread`: by grid, one cell a result."""
+    """The comparison page's data. `rows` (by project) and `spread` (by grid) have one column per distinct result."""
 
     first: str
     source: Source
@@ -50,26 +50,26 @@ class Compared:
     turnout: str
     notes: list[str]
     results: list[list[int]]
-    """Rules with the same winners, by number."""
+    """The rule numbers, grouped by identical winners."""
 
     @property
     def numbers(self) -> list[tuple[str, str]]:
-        """A column for each result, by the numbers of the rules that lead to it."""
+        """A table column for each distinct result, headed by the numbers of the rules that give it."""
         return [(_("规则 %(n)s", n="、".join(map(str, same))), "text") for same in self.results]
 
     @property
     def every(self) -> list[dict[str, Any]]:
-        """Funded by each rule."""
+        """The rows of the projects funded under every rule."""
         return [row for row in self.rows if all(row["marks"])]
 
     @property
     def none(self) -> list[dict[str, Any]]:
-        """Funded by none."""
+        """The rows of the projects funded under no rule."""
         return [row for row in self.rows if not any(row["marks"])]
 
 
 def compared(source: Source, outcomes: Sequence[Outcome]) -> Compared:
-    """What the page shows."""
+    """Build the comparison page's data from each rule's outcome."""
     data = outcomes[0].counted.data
     shown = _Amounts(source)
     names = {project.id: project.name for project in data.projects}
@@ -95,21 +95,21 @@ def compared(source: Source, outcomes: Sequence[Outcome]) -> Compared:
 
 @dataclass(frozen=True, slots=True)
 class _Amounts:
-    """Amounts of the data, as money of its currency."""
+    """Converts a source's amounts to money in its currency."""
 
     source: Source
 
     def money(self, value: Number) -> Money:
-        """In the currency; less than a cent is left out."""
+        """Convert an amount in the source's unit to `Money`, truncated to hundredths."""
         return amounts(self.source.currency)(int(value * 100 / self.source.unit))
 
     def text(self, value: Number) -> str:
-        """The same as text."""
+        """Format an amount in the source's unit as money."""
         return str(self.money(value))
 
 
 def _percent(basis_points: int) -> str:
-    """``41.2 %``, rounded down."""
+    """Format basis points as a percentage rounded down to one decimal: ``41.2 %``."""
     return f"{basis_points // 100}.{basis_points % 100 // 10} %"
 
 
@@ -131,7 +131,7 @@ def _side(outcomes: Sequence[Outcome], at: int, shown: _Amounts, voice: Voice) -
 
 
 def _rows(outcomes: Sequence[Outcome], shown: _Amounts, names: Mapping[str, str]) -> list[dict[str, Any]]:
-    """Projects as the first rule ranked them, with a mark for each result that funds them."""
+    """Return a row per project, in the first rule's order, flagging the outcomes that fund it."""
     costs = {project.id: project.cost for project in outcomes[0].counted.data.projects}
     return [
         {
@@ -146,7 +146,7 @@ def _rows(outcomes: Sequence[Outcome], shown: _Amounts, names: Mapping[str, str]
 
 
 def _spread(outcomes: Sequence[Outcome], shown: _Amounts) -> list[dict[str, Any]]:
-    """Grid by grid: how many projects for how much, a cell for each result; those that name none at the end."""
+    """Return a row per grid with each outcome's funded count and cost; projects without a grid come last."""
     parts = sorted(outcomes[0].spread, key=lambda part: (part == ELSEWHERE, part))
     return [
         {

@@ -1,7 +1,7 @@
-"""What each rule would have funded, before a round opens: from a counted round of the community, or a file.
+"""Simulate every counting rule on a community's counted round or an uploaded file.
 
-Nothing is stored and nothing disclosed; that somebody looked is journalled. Never from a round that is not counted,
-and not at all while a round of the community is between opening and count.
+Nothing is stored or published except an audit entry. Simulation is unavailable while any round of the community is
+between opening and the count.
 """
 
 from __future__ import annotations
@@ -32,9 +32,9 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import permit
 
 UNDER_WAY = ("open", "closed", "entering", "reconciled")
-"""States in which a look at rules could be a look at who is winning."""
+"""Round states in which a simulation could be suspected of previewing the result."""
 LARGEST = 5 * 1024 * 1024
-"""Bytes of a file that a page takes."""
+"""Maximum size in bytes of an uploaded file."""
 SAMPLE = """\
 META
 key;value
@@ -54,9 +54,9 @@ voter_id;vote
 2;P1
 3;P2
 """  # zh only
-"""A round as a Pabulib file."""
+"""A sample Pabulib file, offered for download."""
 MOST_CHOICES = 200_000
-"""Choices on all ballots together, of a file or a round: what is counted within seconds."""
+"""Maximum total choices over the distinct ballots, so that a simulation takes seconds."""
 MOST_PROJECTS = 300
 MOST_THRESHOLDS = 3
 
@@ -90,8 +90,11 @@ A_TABLE = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """What is counted again, and what is known beside it. Amounts are the data's own; `unit` of them make one of
-    the currency. `parts`: project → the grid its text names. `roll`: how many might have voted, 0 where unknown."""
+    """The input to a simulation.
+
+    `unit`: how many of the data's amounts make one currency unit. `parts`: project → the grid its location names.
+    `roll`: the number of eligible voters, 0 if unknown.
+    """
 
     title: str
     data: RoundData
@@ -106,20 +109,24 @@ class Source:
 
 
 def require_quiet(by: Actor, place_id: int, path: str) -> None:
-    """Refuse those who may not, and everybody while a round here is between opening and count."""
+    """Raise `Refused` if the actor may not simulate here, or a round of the community is between opening and the
+    count.
+    """
     permit(by, "round.simulate", place_id, path)
     running = queries.of_place(place_id, *UNDER_WAY)
     require(not running, ROUND_UNDER_WAY, round=running[0].code if running else "")
 
 
 def choices(place_id: int) -> list[Round]:
-    """Rounds that may be counted again: counted, their records public; the newest first."""
+    """Return the community's counted rounds with public records, which can be simulated: its own, then imported
+    ones.
+    """
     rounds = [*queries.of_place(place_id, *rules.COUNTED), *queries.imported(place_id)]
     return [round_ for round_ in rounds if round_.ballots and round_files.records_public(round_)]
 
 
 def of_round(place_id: int, code: str, cycle: Cycle) -> Source:
-    """A counted round of the community."""
+    """Load a community's counted round as simulation input. Raises `Refused` if it is not among `choices`."""
     round_ = next((one for one in choices(place_id) if one.code == code), None)
     require(round_ is not None, NOT_OF_HERE)
     assert round_ is not None
@@ -139,14 +146,14 @@ def of_round(place_id: int, code: str, cycle: Cycle) -> Source:
 
 
 def _parts(round_: Round) -> dict[str, str]:
-    """The grid that each project's text names; empty where it names none."""
+    """Map each project code to the grid named in its location, or to an empty string."""
     grids = [grid.name for grid in places.grids(round_.place_id)]
     lines = ballot_queries.lines(round_.id)
     return {line.code: next((name for name in grids if names(line.location, name)), "") for line in lines}
 
 
 def of_file(source: bytes, cycle: Cycle | None = None) -> Source:
-    """A file's own round. Refused when it cannot be read."""
+    """Parse an uploaded round file as simulation input. Raises `Refused` if it is unreadable."""
     require(not _is_table(source), A_TABLE)
     file = read_file(source)
     rule, ties, notes = named(file)
@@ -165,20 +172,20 @@ def of_file(source: bytes, cycle: Cycle | None = None) -> Source:
 
 
 def _is_table(source: bytes) -> bool:
-    """Whether a file is a table of records rather than a round."""
+    """Return whether the file is a CSV of cast-vote records rather than a complete round."""
     first = source[:200].lstrip(b"\xef\xbb\xbf").split(b"\n")[0]
     return b"record_id" in first and b"," in first
 
 
 def require_bounded(data: RoundData) -> None:
-    """Refuse what a page could not count in time."""
+    """Raise `Refused` if the data has too many projects or choices to simulate within a web request."""
     chosen = sum(len(ballot.projects) for ballot, _ in data.ballots)
     fits = len(data.projects) <= MOST_PROJECTS and chosen <= MOST_CHOICES
     require(fits, TOO_MUCH, projects=len(data.projects), choices=chosen)
 
 
 def simulate(source: Source, thresholds: Sequence[Number] = (), budget: Money | None = None) -> list[Outcome]:
-    """Count by every rule. `budget` instead of the source's own; `thresholds` beside what the pack would ask."""
+    """Count the source under every rule. `thresholds` and `budget`, if given, replace the source's own."""
     data = source.data
     if budget is not None:
         whole = Fraction(budget.fen * source.unit, round_files.FEN)
@@ -188,6 +195,6 @@ def simulate(source: Source, thresholds: Sequence[Number] = (), budget: Money | 
 
 
 def looked(by: Actor, cycle: Cycle, source: str, now: datetime) -> None:
-    """Journal that somebody compared rules, and over what."""
+    """Write an audit entry that the actor ran a simulation on `source`."""
     require_quiet(by, cycle.place_id, cycle.path)
     journal.write_audit_entry(by, "round.simulate", cycle.ref, now, source=source)

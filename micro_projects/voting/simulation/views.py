@@ -1,4 +1,4 @@
-"""Pages of the simulation: what each rule would have funded, for those who prepare a round."""
+"""Routes for the counting-rule simulation, used by staff who prepare a round."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/<int:year>/simulation")
 @allow("round.simulate")
 def simulation_page(place: str, year: int) -> Any:
-    """Choose what to count again."""
+    """Show the form for choosing a round or file to simulate."""
     cycle = cycles.cycle(place, year)
     try:
         simulation.require_quiet(get_actor(), cycle.place_id, cycle.path)
@@ -40,7 +40,7 @@ def simulation_page(place: str, year: int) -> Any:
 @bp.post("/c/<place>/<int:year>/simulation")
 @allow("round.simulate")
 def simulate(place: str, year: int) -> Any:
-    """Count by every rule. Nothing is kept but that it was looked at."""
+    """Count the chosen round or file under every rule and show the comparison. Only an audit entry is stored."""
     cycle, form, by = cycles.cycle(place, year), SimulationForm(), get_actor()
     simulation.require_quiet(by, cycle.place_id, cycle.path)
     if not form.validate():
@@ -57,14 +57,16 @@ def simulate(place: str, year: int) -> Any:
 @bp.get("/c/<place>/<int:year>/simulation/sample.pb")
 @allow("round.simulate")
 def simulation_sample(place: str, year: int) -> Response:
-    """A file of the right form."""
+    """Download a sample Pabulib file."""
     answer = Response(simulation.SAMPLE, mimetype="text/plain")
     save_as(answer, "round.pb")
     return answer
 
 
 def _counted(cycle: Cycle, form: SimulationForm) -> tuple[simulation_pages.Compared, str]:
-    """The comparison and what it is of, outside any transaction that writes."""
+    """Run the simulation outside any write transaction; return the comparison and its source (a round code or
+    "file").
+    """
     sent = form.file.data
     with concurrency_limit.acquire_slot():
         if sent and sent.filename:

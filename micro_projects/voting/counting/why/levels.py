@@ -307,7 +307,7 @@ class Starts:
         return far if self._run(self._start(far), self._run(self._start(raises)), prove=True) else None
 
     def climbed(self, since: int) -> Ended:
-        """The count, when it ends at this start or later."""
+        """Run Add1 exactly from step `since` and return where it stops. It must not have stopped earlier."""
         ended: Ended | None = None
         for level in climb(self._run, *self._starts, since):
             if level.first and not self.within(level.course.projects):
@@ -319,7 +319,7 @@ class Starts:
 
 
 class Kept:
-    """Levels that were found stay. `buys`: what they buy, by the number of raises."""
+    """A lazy cache over an iterator of Add1 levels. `buys`: the purchases at each step found so far."""
 
     def __init__(self, levels: Iterator[Known]) -> None:
         self._levels, self._found, self.buys = levels, list[Known](), list[Buys]()
@@ -331,14 +331,14 @@ class Kept:
             yield self._found[at]
 
     def at(self, raises: int) -> Buys | None:
-        """What one start buys; None beyond the last level."""
+        """Return the purchases at Add1 step `raises`, computing levels as needed; None beyond the last level."""
         while raises >= len(self.buys):
             if not self._find():
                 return None
         return self.buys[raises]
 
     def _find(self) -> bool:
-        """One level more, if there is one."""
+        """Fetch and cache the next level; return False if there is none."""
         if known := next(self._levels, None):
             self._found.append(known)
             self.buys += known.buys
@@ -346,13 +346,13 @@ class Kept:
 
 
 def changed(old: ScoredRound, project: Project, instead: Project) -> ScoredRound:
-    """The standing round with one line of its list changed."""
+    """Return a copy of the scored round with `project` replaced by `instead`."""
     projects = tuple(instead if other.id == project.id else other for other in old.data.projects)
     return replace(old, data=replace(old.data, projects=projects))
 
 
 def purchase(project: Project, bought: Bought, unit: Number) -> Purchase:
-    """One of a course, in the data's amounts."""
+    """Convert a run's `Bought` to a `Purchase`, scaling its price by `unit` to the data's amounts."""
     price = bought.price * unit
     rho = price / project.cost if project.cost else Fraction(0)
     return Purchase(project.id, project.cost, rho, price, bought.full, bought.part)

@@ -1,7 +1,7 @@
-"""How far some missing and surplus ballots could move the scores: what stays ahead of what, come what may. Pure.
+"""Bound how far missing and surplus ballots could move the scores, and so which rankings are certain. Pure.
 
-Missing ballots are taken to say anything the form allows, surplus ones to be any of those counted. Both are bounds
-from above, so that what is called fixed here is fixed in every assignment; the reverse is not claimed.
+A missing ballot may be any valid ballot and a surplus one any counted ballot. The bounds are conservative: what is
+reported as certain holds in every assignment, but not everything that holds is reported.
 """
 
 from __future__ import annotations
@@ -16,17 +16,17 @@ from micro_projects.voting.counting.scores import points_given, scores
 from micro_projects.voting.counting.ties import Ties
 
 Least = Callable[[int], Number | None]
-"""The threshold for so many counted ballots: never less for more of them. None: there is none."""
+"""A non-decreasing function from the ballot count to the score threshold (None if there is none)."""
 
 CLOSE_LOOKS = 2_000_000
-"""Ballots looked at, at most, to say more exactly what removing some of them can do."""
+"""Maximum number of ballots examined to tighten the bounds on removing surplus ballots."""
 
 Status = Literal["in", "out", "either"]
 
 
 @dataclass(frozen=True, slots=True)
 class Allowed:
-    """What a ballot may say: `most` projects, or `points` in all; `budgeted`: any that the budget holds together."""
+    """The limits on a ballot: `most` projects, `points` in total or, if `budgeted`, any set within the budget."""
 
     most: int
     points: int = 0
@@ -34,7 +34,7 @@ class Allowed:
 
 
 class Reach:
-    """The scores that `missing` ballots more, and `surplus` of the counted ones less, could lead to."""
+    """Bounds on the scores after adding up to `missing` ballots and removing up to `surplus`."""
 
     def __init__(
         self, data: RoundData, ties: Ties, allowed: Allowed, least: Least, missing: int, surplus: int
@@ -53,7 +53,7 @@ class Reach:
 
     @cached_property
     def given(self) -> list[tuple[Mapping[str, Number], int, Ballot]]:
-        """What each distinct ballot gives to whom, and how often it was cast."""
+        """For each distinct ballot: (score given to each project, times cast, the ballot)."""
         return [(worth(self.data, ballot), times, ballot) for ballot, times in self.data.ballots]
 
     @cached_property
@@ -61,7 +61,7 @@ class Reach:
         return max((max(one.values(), default=0) for one, _, _ in self.given), default=0)
 
     def one_gives(self, project: str) -> Number:
-        """The most that one missing ballot could give to a project, naming no other."""
+        """Return the highest score that one missing ballot could give to the project."""
         if project not in self._may:
             return 0
         if self.data.form == "points":
@@ -71,7 +71,7 @@ class Reach:
         return 1
 
     def ahead(self, first: Project, second: Project) -> bool:
-        """Whether `first` ranks before `second` in every assignment."""
+        """Return whether `first` provably ranks before `second`, whatever the missing and surplus ballots are."""
         gap = self.scores[first.id] - self.scores[second.id] - self.missing * self.one_gives(second.id)
         if self.surplus and gap <= self.surplus * self._most_given:
             if self._looks <= 0:
@@ -91,7 +91,7 @@ class Reach:
         return first.id in lot and second.id in lot and lot[first.id] < lot[second.id]
 
     def largest(self, worth_of: Callable[[Mapping[str, Number]], Number]) -> Iterator[Number]:
-        """The largest values among the counted ballots, as many as are surplus, those above nothing only."""
+        """Yield the largest positive values of `worth_of` over the counted ballots, at most `surplus` of them."""
         left = self.surplus
         values = ((worth_of(one), times) for one, times, _ in self.given)
         for value, times in sorted((pair for pair in values if pair[0] > 0), reverse=True):
@@ -100,7 +100,9 @@ class Reach:
             left -= min(times, left)
 
     def status(self, project: Project) -> Status:
-        """Whether it is at or above the threshold, or below, in every assignment."""
+        """Return "in" if the project certainly meets the score threshold, "out" if it certainly misses it, else
+        "either".
+        """
         score, cast = self.scores[project.id], self.cast
         if self.least(cast) is None:
             return "in"
@@ -113,7 +115,9 @@ class Reach:
         return "out"
 
     def _at_least(self, project: str, score: Number, cast: int) -> bool:
-        """Whether it stays at the threshold when all missing ballots are others' and its own are removed."""
+        """Return whether the project meets the threshold even if no missing ballot supports it and its best ones
+        are removed.
+        """
         gone = [0, *self.largest(lambda one: one.get(project, 0))]
         for removed in range(self.surplus + 1):
             score -= gone[removed] if removed < len(gone) else 0
@@ -124,7 +128,7 @@ class Reach:
 
 
 def worth(data: RoundData, ballot: Ballot) -> Mapping[str, Number]:
-    """What one ballot gives to each project it names."""
+    """Return the score that one ballot gives to each project it names."""
     found: dict[str, Number] = {}
     for project, points in zip(ballot.projects, points_given(data, ballot), strict=True):
         found[project] = found.get(project, 0) + points

@@ -1,4 +1,4 @@
-"""Why each project was funded or not under equal shares, with or without a greedy completion."""
+"""Explain why each project was or was not funded under Equal Shares, with or without greedy completion."""
 
 from __future__ import annotations
 
@@ -27,7 +27,10 @@ def explain_shares(
     report: Callable[[int, int], object] = lambda done, of: None,
     between: Callable[[], object] = lambda: None,
 ) -> dict[str, Explanation]:
-    """Explanations for `mes`, `mes_add1` and both with ``+greedy``. `report`: how many, and of how many."""
+    """Return each project's explanation for an Equal Shares count, by id in rank order.
+
+    `report` is called with (done, total); `between` is called before each recount.
+    """
     trace = counted.allocation.trace
     assert trace is not None
     who = Supporters(counted.data)
@@ -56,14 +59,14 @@ def explain_shares(
 
 
 def _with_turn(plain: Explanation, turn: AllocationStep) -> Explanation:
-    """What the completion, the reserve or its group had to do with it."""
+    """Add the details of the project's allocation step, including any amount paid from the overshoot allowance."""
     plain = with_turn(plain, turn)
     over = plain.cost - turn.remaining if turn.outcome in OVER else None
     return replace(plain, over_by=over)
 
 
 class _Told:
-    """The figures of one count."""
+    """Builds each project's `Shares` figures for one Equal Shares count."""
 
     def __init__(self, counted: Count, trace: Trace, asked: SharesCount, known: Mapping[str, Flow]) -> None:
         self.counted, self.trace, self.money, self.flows = counted, trace, asked.money, known
@@ -73,7 +76,7 @@ class _Told:
         self.groups = counted.rule.groups()
 
     def shares(self, project: Project, turn: AllocationStep) -> Shares:
-        """How `project` fared."""
+        """Return the project's Equal Shares figures: bought, never affordable, outspent or excluded."""
         trace, flow = self.trace, self.flows[project.id]
         plain = Shares(
             course="never",
@@ -110,7 +113,11 @@ class _Told:
         )
 
     def _spent(self, plain: Shares, project: Project, flow: Flow, t: int, own: tuple[Number, ...]) -> Shares:
-        """It dropped out after `t` purchases: start = left + Σ spent, left figured from what each has."""
+        """Add the figures for a project that became unaffordable after `t` purchases: what its supporters spent and
+        had left.
+
+        Raises RuntimeError if they do not add up to the starting budget.
+        """
         rows = self.who.of[project.id]
         left, _ = self.money.pool(t, rows, self.who.weights[rows], None)
         paid = [(self.trace.purchases[r].project, flow.paid[r]) for r in range(t) if flow.paid[r]]
@@ -121,7 +128,7 @@ class _Told:
         return replace(plain, course="spent", round=t, left=printed[0], spent=spent, own=own)
 
     def _own(self, project: Project) -> tuple[Number, ...]:
-        """Its effective votes before each purchase while its supporters had enough, up to its own or its group's."""
+        """Return the project's effective votes before each purchase, until it is bought, excluded or unaffordable."""
         rows = self.who.of[project.id]
         weights, found = self.who.weights[rows], []
         for t in range(min(self._last(project) + 1, len(self.trace.purchases))):
@@ -132,12 +139,14 @@ class _Told:
         return tuple(found)
 
     def _last(self, project: Project) -> int:
-        """The last purchase before which it could still be bought."""
+        """Return the index of the last purchase at which the project was still a candidate."""
         taken = self._taken(project)
         return len(self.trace.purchases) if taken is None else taken
 
     def _taken(self, project: Project) -> int | None:
-        """The purchase that bought it, or took its exclusive group."""
+        """Return the index of the purchase of the project, or of another in its exclusive group; None if there is
+        none.
+        """
         mine = set(self.groups.get(project.id, ()))
         for t, purchase in enumerate(self.trace.purchases):
             if purchase.project == project.id or mine.intersection(self.groups.get(purchase.project, ())):
@@ -145,20 +154,21 @@ class _Told:
         return None
 
     def _up(self, amount: Fraction) -> Number:
-        """Rounded up to the data's step: "at most"."""
+        """Round `amount` up to the data's unit, because it is reported as "at most"."""
         step = self.counted.data.step
         return plain_number(Fraction(ceil(amount / step) * step))
 
 
 def _hundredths(value: Fraction) -> Number:
-    """Rounded down to hundredths."""
+    """Round `value` down to hundredths."""
     return plain_number(Fraction(floor(value * 100), 100))
 
 
 def _printed(amounts: Sequence[Fraction], step: Number) -> list[Number]:
-    """In whole steps, so that the sum of what is printed is the sum, rounded down: largest remainders go up.
+    """Round amounts to multiples of `step` by largest remainder, so that they sum to the total rounded down.
 
-    Never the first, which is what was left: that was too little, and must read so.
+    The first amount is never rounded up: it is the supporters' leftover balance, which must still read as too
+    little.
     """
     whole = [floor(amount / step) for amount in amounts]
     lacking = floor(sum(amounts, Fraction(0)) / step) - sum(whole)

@@ -1,1 +1,4 @@
-"""An explanation in sentences."""
+"""Turn counting results and explanations into translated sentences.
+
+Start with `texts.py`; `voice.py` supplies the language and number formats.
+"""

@@ -1,4 +1,4 @@
-"""The comparison of rules in sentences: what differs first, then each rule beside the first one."""
+"""Sentences comparing the counting rules: an overall headline, then each rule against the first."""
 
 from __future__ import annotations
 
@@ -27,14 +27,14 @@ IN_POINTS = {
     NAMES["mes_add1+greedy"]: N_("均等份额，逐步加高，余款再按得分"),
     STOPS_AT_LEAST: N_("按得分排，放不下就停，至少 %(least)s"),
 }
-"""Where ballots rank or give points."""
+"""Rule names to use instead for ranked and points ballots."""
 SAME = N_("同一批选票，%(rules)s 种规则选出的项目完全一样。")
 DIFFER = N_("同一批选票，%(rules)s 种规则有 %(results)s 种结果：%(some)s要看用哪种规则。")
 ALWAYS = N_("%(count)s 个项目不论哪种规则都入选。")
 NEVER = N_("没有哪个项目是不论哪种规则都入选的。")
 MANY = N_("%(some)s等 %(count)s 个项目")
 SHOWN = 3
-"""How many projects a sentence names."""
+"""Maximum number of projects named in a sentence."""
 LIKE = N_("和“%(rule)s”选出的项目一样。")
 MORE = N_("比“%(base)s”多选%(more)s。")
 FEWER = N_("比“%(base)s”少选%(fewer)s。")
@@ -50,14 +50,14 @@ WHY = {
 
 
 def rule_name(rule: Rule, form: str, voice: Voice) -> str:
-    """What the column of a rule is called."""
+    """Return a counting rule's display name, including its threshold if it has one."""
     least = "" if rule.min_score is None else voice.figure(rule.min_score, form)
     named = STOPS_AT_LEAST if rule.name == "greedy_no_skip" and least else NAMES[rule.name]
     return voice.say(named if form == "approval" else IN_POINTS.get(named, named), least=least)
 
 
 def headline(outcomes: Sequence[Outcome], voice: Voice) -> str:
-    """What differs, in one or two sentences."""
+    """Return one or two sentences summarising how the rules' winners differ."""
     some, every = sometimes(outcomes), always(outcomes)
     rules = str(len(outcomes))
     if not some:
@@ -74,7 +74,7 @@ def _some(projects: Sequence[str], voice: Voice) -> str:
 
 
 def beside(outcomes: Sequence[Outcome], at: int, voice: Voice) -> str:
-    """How one rule differs from the first and why; nothing to say about the first itself."""
+    """Describe how outcome number `at` differs from the first, and why; empty for the first itself."""
     one = outcomes[at]
     if at == 0:
         return ""
@@ -94,7 +94,7 @@ def beside(outcomes: Sequence[Outcome], at: int, voice: Voice) -> str:
 
 
 def _why(one: Outcome, found: Difference, voice: Voice) -> str:
-    """What happened under this rule to the foremost of those it does not fund."""
+    """Return the sentence explaining why this rule does not fund the highest-scoring project that it loses."""
     turn, form = found.turn, one.counted.data.form
     assert turn is not None
     cost = next(project.cost for project in one.counted.data.projects if project.id == turn.project)

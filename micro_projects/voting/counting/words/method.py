@@ -1,4 +1,4 @@
-"""How a round was counted, in words: the rule and its variant, the tie rule, the figures, the data's fingerprint."""
+"""Describe in words how a round was counted: the rule, tie-breaking, key figures and the data's hash."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ RULE: dict[str, tuple[str, ...]] = {
     "mes_add1": (_RAISED,),
     "mes_add1+greedy": (_RAISED, _REST),
 }
-"""By the rule's name, as in `rules.RULES`."""
+"""The message ids describing each rule in `rules.RULES`."""
 TIE_RULE = {
     "file": N_("按文件里的次序"),
     "cost": N_("费用低的在前，再比票数和编号"),
@@ -52,7 +52,7 @@ DATA = N_("数据指纹（SHA-256）：%(digest)s。")
 
 @dataclass(frozen=True, slots=True)
 class Method:
-    """What a count was made by. `start`: under equal start."""
+    """The rule and parameters of a count. `start` is the per-voter budget, under Equal Shares only."""
 
     rule: str
     tie_rule: TieRule
@@ -65,7 +65,7 @@ class Method:
 
 
 def method(counted: Count) -> Method:
-    """What `counted` was made by."""
+    """Extract the rule and parameters from a count."""
     trace = counted.allocation.trace
     return Method(
         rule=counted.rule.name,
@@ -80,7 +80,7 @@ def method(counted: Count) -> Method:
 
 
 def how(counted: Count | Method, voice: Voice, digest: str = "") -> str:
-    """The rule, its variant, the tie rule and the fingerprint (`digest`) of what was counted."""
+    """Return a paragraph describing the counting rule, tie-breaking, budget and, if given, the data's `digest`."""
     by = method(counted) if isinstance(counted, Count) else counted
     said = voice.say(
         HOW,
@@ -99,7 +99,7 @@ def how(counted: Count | Method, voice: Voice, digest: str = "") -> str:
 
 
 def _shared(start: Start, voice: Voice) -> str:
-    """What everybody had."""
+    """Describe the per-voter budget and, under Add1, how it was raised."""
     facts = {"share": voice.share(start.share)}
     if start.raises is None or start.base is None or start.step is None:
         return voice.say(SHARE, **facts)

@@ -1,4 +1,4 @@
-"""Equal shares in sentences: what its supporters had, what became of it, and what would have been."""
+"""Sentences explaining a project's Equal Shares result: what its supporters had and how they spent it."""
 
 from __future__ import annotations
 
@@ -64,21 +64,23 @@ COURSE = {
     "never": NEVER,
     "spent": SPENT,
 }
-"""The first sentence of what its supporters could not buy, by what became of it."""
+"""The opening sentence for a project that its supporters could not afford, by `Shares.course`."""
 FUNDED = {
     "bought": BOUGHT,
     "bought_over": BOUGHT_OVER,
     "completed": COMPLETED,
     "completed_over": COMPLETED_OVER,
 }
-"""The first sentence of a funded project, by outcome."""
+"""The opening sentence for a funded project, by outcome."""
 LATER = ("completed", "completed_over", "excluded")
 BACKGROUND = {"never": HAD_NEVER, "spent": HAD}
-"""What its supporters had, where the first sentence is about the completion or the group (`LATER`)."""
+"""The sentence on its supporters' money, used when the opening one is about the completion or group (`LATER`)."""
 
 
 def first(plain: Explanation, shares: Shares, voice: Voice) -> str:
-    """Who, what, how much."""
+    """Return the opening sentence of an Equal Shares explanation: whether the project was funded and the main
+    reason.
+    """
     facts = _facts(plain, shares, voice)
     if plain.funded:
         free = plain.outcome == "bought" and not plain.cost
@@ -93,7 +95,11 @@ def first(plain: Explanation, shares: Shares, voice: Voice) -> str:
 
 
 def then(plain: Explanation, shares: Shares, voice: Voice, winners: Mapping[int, Explanation]) -> list[str]:
-    """Where the money went, how near it came, and the completion. `winners`: by round, as far as known."""
+    """Return the follow-up sentences: where the supporters' money went, how close the project came, and the
+    completion.
+
+    `winners` maps purchase numbers to the bought projects' explanations, as far as known.
+    """
     facts = _facts(plain, shares, voice)
     said = []
     if plain.outcome in LATER and shares.course in BACKGROUND and shares.supporters and shares.start.share:
@@ -119,12 +125,12 @@ def then(plain: Explanation, shares: Shares, voice: Voice, winners: Mapping[int,
 
 
 def votes(value: Number) -> str:
-    """Effective votes, at most two places."""
+    """Format an effective vote count with at most two decimals."""
     return decimal(value, 2)
 
 
 def _facts(plain: Explanation, shares: Shares, voice: Voice) -> dict[str, str]:
-    """Every place of these messages, as text."""
+    """Return the formatted values for all placeholders in this module's messages."""
     amounts = {
         "cost": plain.cost,
         "remaining": plain.remaining,

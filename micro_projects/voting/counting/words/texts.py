@@ -1,7 +1,7 @@
-"""An explanation in sentences a neighbour reads: who, what, how much first.
+"""Turn explanations into sentences for residents, most important first.
 
-The words are Chinese message ids with named places; `translate` is injected, so the package needs no
-translation library and speaks whatever language its caller chose.
+Messages are Chinese ids with named placeholders. The caller injects `translate`, so this package needs no
+translation library.
 """
 
 from __future__ import annotations
@@ -61,7 +61,7 @@ SOME_DECIDED = N_(
     "它和%(others)s中的一个或几个并列；先后按规则定：%(tie_rule)s。换一个先后，入选的项目会不同。"
 )
 SOME_OPEN = N_("它和%(others)s中的一个或几个并列，要由公开抽签定先后；还没有抽签，以上只是暂定结果。")
-"""Under equal shares one report may hold several ties, of which one led to the next."""
+"""Used under Equal Shares, where one report may cover a chain of several ties."""
 ABOVE = N_("排在它前面入选的有：%(projects)s。")
 STILL = N_("其他都不变，它的费用最高到 %(highest)s 都会入选。")
 OTHERWISE = {
@@ -72,12 +72,12 @@ OTHERWISE = {
     ),
     (False, False): N_("其他都不变，投过票的人全都选它，它也不会入选；只降低费用，降到多少都不会入选。"),
 }
-"""By whether more votes would have done, and whether a lower cost would have."""
+"""Counterfactual messages, keyed by (more votes would fund it, a lower cost would fund it)."""
 BEYOND = {
     True: N_("其他都不变，费用不高于 %(highest)s，它就会入选；它的费用超过整笔预算，票再多也不会入选。"),
     False: N_("它的费用超过整笔预算（%(budget)s），票再多也不会入选。"),
 }
-"""For what costs more than there is: by whether a lower cost would have done."""
+"""Messages for a project that costs more than the whole budget, keyed by whether a lower cost would fund it."""
 AS_FOUND = {
     STILL: N_("其他都不变，它的费用是 %(highest)s 时会入选。"),
     OTHERWISE[True, True]: N_("其他都不变，%(more)s，它就会入选；费用降到 %(highest)s，它也会入选。"),
@@ -92,7 +92,9 @@ AS_FOUND = {
         "其他都不变，费用降到 %(highest)s，它就会入选；它的费用超过整笔预算，票再多也不会入选。"
     ),
 }
-"""Where the cost was searched for: a lower one may not be funded, and one that is may have been missed."""
+"""Weaker wordings for a cost found by search: a lower cost may not be funded, and a funded one may have been
+missed.
+"""
 TIE_REPORT = N_(
     "%(order)s 得分相同（%(score)s）：按这个次序入选的是 %(funded)s；换成 %(other_order)s，入选的是 %(other)s。"
 )
@@ -101,18 +103,18 @@ TIES_AMONG = N_(
     "%(order)s 之间有一处或几处并列：按这个次序入选的是 %(funded)s；换成 %(other_order)s，入选的是 %(other)s。"
 )
 Winners = Mapping[int, Explanation]
-"""Under equal shares: by round, who was bought."""
+"""Under Equal Shares, purchase number → the bought project's explanation."""
 
 
 def told(explanations: Iterable[Explanation], voice: Voice) -> dict[str, list[str]]:
-    """The sentences of every project of one count."""
+    """Return the explanatory sentences for every project of a count, by project id."""
     known = list(explanations)
     winners = bought_in(known)
     return {plain.project: sentences(plain, voice, winners) for plain in known}
 
 
 def bought_in(explanations: Iterable[Explanation]) -> dict[int, Explanation]:
-    """Under equal shares: by round, from 1, who was bought."""
+    """Map each Equal Shares purchase number (from 1) to the bought project's explanation."""
     return {
         plain.shares.round: plain
         for plain in explanations
@@ -121,7 +123,7 @@ def bought_in(explanations: Iterable[Explanation]) -> dict[int, Explanation]:
 
 
 def sentences(plain: Explanation, voice: Voice, winners: Winners = MappingProxyType({})) -> list[str]:
-    """The explanation, most important sentence first."""
+    """Return one project's explanation as sentences, most important first."""
     if plain.shares is None or plain.outcome == "withdrawn":
         said = [voice.say(OUTCOME[plain.outcome], **_facts(plain, voice))]
         rest = _above(plain, voice)
@@ -132,7 +134,7 @@ def sentences(plain: Explanation, voice: Voice, winners: Winners = MappingProxyT
 
 
 def _facts(plain: Explanation, voice: Voice) -> dict[str, str]:
-    """Every place of the outcome messages, as text."""
+    """Return the formatted values for all placeholders in the `OUTCOME` messages."""
     amounts = {"cost": plain.cost, "remaining": plain.remaining}
     amounts |= {"shortfall": plain.shortfall, "over_by": plain.over_by}
     scores = {"score": plain.score, "threshold": plain.threshold, "missed_by": plain.missed_by}
@@ -164,7 +166,7 @@ def _above(plain: Explanation, voice: Voice) -> list[str]:
 
 
 def _otherwise(plain: Explanation, voice: Voice) -> list[str]:
-    """The counterfactuals."""
+    """Return the counterfactual sentences: the extra votes or the cost at which the project would be funded."""
     if plain.outcome == "withdrawn":
         return []
     more, highest = plain.more_votes, plain.highest_cost
@@ -187,7 +189,10 @@ def _otherwise(plain: Explanation, voice: Voice) -> list[str]:
 
 
 def tie_sentence(tie: Tie, form: str | None, voice: Voice) -> str:
-    """A tie that mattered, with both orders and what each leads to. `form` None: without what they had alike."""
+    """Describe a tie that mattered, with both orders and the winners under each.
+
+    If `form` is None, omit the score.
+    """
     return voice.say(
         TIE_REPORT if form else TIES_AMONG if tie.order[2:] else TIE_ALIKE,
         order=voice.list(tie.order),

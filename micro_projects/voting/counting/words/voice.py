@@ -1,4 +1,4 @@
-"""How explanations speak: a language, amounts, names. The language is injected, so the package needs no catalogue."""
+"""Language, amount and name formatting for explanations. Translation is injected, so no catalogue is needed here."""
 
 from __future__ import annotations
 
@@ -32,43 +32,43 @@ Translate = Callable[[str], str]
 
 @dataclass(frozen=True, slots=True)
 class Voice:
-    """How to speak: `translate` a message id, print an amount as `money`, call a project by its name."""
+    """Formatting for explanations: `translate` for message ids, `money` for amounts, and project `names` by id."""
 
     translate: Translate = str
     money: Callable[[Number], str] = grouped
     names: Mapping[str, str] | None = None
 
     def say(self, words: str, **facts: str) -> str:
-        """The message with its places filled."""
+        """Translate the message id `words` and fill its placeholders from `facts`."""
         return self.translate(words) % facts
 
     def name(self, project: str) -> str:
-        """What people call it."""
+        """Return the project's display name, or its id if it has none."""
         return (self.names or {}).get(project) or project
 
     def list(self, projects: Iterable[str]) -> str:
-        """Their names in a row; says so when there are none."""
+        """Return the projects' quoted names as a list in prose, or "no project" if there are none."""
         named = [self.say(QUOTED, name=self.name(project)) for project in projects]
         return self.row(named) or self.translate(NOBODY)
 
     def row(self, said: Iterable[str]) -> str:
-        """One after the other."""
+        """Join phrases with the language's list separator."""
         return self.translate(COMMA).join(said)
 
     def text(self, said: Iterable[str]) -> str:
-        """Sentences as one paragraph."""
+        """Join sentences into a paragraph, with spaces if the language uses them."""
         spaced = self.translate(COMMA).endswith(" ")
         return (" " if spaced else "").join(said)
 
     def figure(self, value: Number, form: str) -> str:
-        """A score with its unit."""
+        """Format a score as votes (approval ballots) or points."""
         unit = "votes" if form == "approval" else "points"
         return self.translate(ONE[unit]) if value == 1 else self.say(MANY[unit], figure=grouped(value))
 
     def share(self, value: Number) -> str:
-        """What everybody had at the start, rounded down to hundredths of the unit."""
+        """Format a per-voter budget or a sum of them as money, rounded down to hundredths of the unit."""
         return self.money(Fraction(int(value * 100), 100))
 
     def more(self, value: int, of: MoreOf) -> str:
-        """So many more people, or points."""
+        """Return the phrase for `value` more voters or points, as used in a counterfactual."""
         return self.translate(ONE_MORE[of]) if value == 1 else self.say(MORE[of], figure=grouped(value))
