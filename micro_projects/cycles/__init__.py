@@ -1,1 +1,5 @@
-"""A community's year of micro-projects (周期): phases by date, the frozen rule pack, the pool."""
+"""Budget cycles (周期): one community's year of participatory budgeting.
+
+Owns the cycle, its dated phases and its rules (`Pack`), which are frozen when the cycle opens (C1–C3). Start with
+`actions.py`; the default rules are in `pack.py`.
+"""

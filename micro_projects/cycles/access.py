@@ -1,4 +1,4 @@
-"""Who may plan and open a cycle."""
+"""Permissions for planning and opening a cycle."""
 
 from micro_projects.web.access import ANYONE, THE_CLOCK, role
 

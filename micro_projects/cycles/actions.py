@@ -1,4 +1,4 @@
-"""C1–C3: planned, moved by the council, opened by the officer, ended by the clock."""
+"""Commands that plan, approve, open, postpone and end a cycle (C1–C3)."""
 
 from __future__ import annotations
 
@@ -21,11 +21,13 @@ from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 
 Dates = dict[str, tuple[datetime, datetime | None]]
-"""When each phase begins at the earliest, and when the proposing window ends."""
+"""Phase name -> (earliest start, end). Only the proposing phase has an end."""
 
 
 def require_sound(place: Place, year: int, pack: Pack, dates: Dates, now: datetime) -> None:
-    """Refuse a second cycle of one year, phases out of order or over, and a pack that contradicts itself."""
+    """Validate a cycle plan. Raises `Refused` if the year already has a cycle, the phases are out of order, the
+    proposing window has passed or the rules are invalid.
+    """
     there = queries.find(place.code, year)
     require(there is None or there.state == "dropped", rules.CYCLE_EXISTS)
     proposing_end = dates["proposing"][1]
@@ -41,9 +43,9 @@ def require_sound(place: Place, year: int, pack: Pack, dates: Dates, now: dateti
 
 
 def plan(by: Actor, place: Place, year: int, pack: Pack, dates: Dates, now: datetime) -> Cycle:
-    """Prepare a cycle for the council's motion (C1): its pack and its phases' earliest dates.
+    """Create and return a planned cycle with its rules and phase dates, ready for the council's motion (C1).
 
-    What the council did not agree to is planned again, and put to it again.
+    A cycle of that year which the council rejected is reused and submitted again.
     """
     permit(by, "cycle.plan", place.id, place.path)
     require_sound(place, year, pack, dates, now)
@@ -66,13 +68,14 @@ def plan(by: Actor, place: Place, year: int, pack: Pack, dates: Dates, now: date
     )
     db.session.add(cycle)
     db.session.flush()
-    subject.cycle_id = cycle.id  # only now is there a row to point at
+    subject.cycle_id = cycle.id  # the cycle row must exist first
     _date(cycle, dates)
     journal.write_audit_entry(by, "cycle.plan", cycle.ref, now, year=year)
     return cycle
 
 
 def _date(cycle: Cycle, dates: Dates) -> None:
+    """Insert a `Phase` row for each of the cycle's dates."""
     db.session.add_all(
         Phase(cycle_id=cycle.id, name=name, starts_at=starts, ends_at=ends)
         for name, (starts, ends) in dates.items()
@@ -81,13 +84,13 @@ def _date(cycle: Cycle, dates: Dates) -> None:
 
 
 def decided(cycle_id: int, carried: bool, by: Actor, now: datetime) -> None:
-    """The council's motion on the cycle was declared (C1)."""
+    """Approve or drop a planned cycle according to the result of the council's motion (C1)."""
     cycle = queries.by_id(cycle_id)
     journal.apply_transition(cycle, MACHINE, "carry" if carried else "drop", by=by, at=now)
 
 
 def open_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """The officer opens what the council moved (C1): the pack is frozen, hashed, and put on notice."""
+    """Open a cycle that the council approved: freeze and hash its rules and emit `cycle_opened` (C1)."""
     permit(by, "cycle.open", cycle.place_id, cycle.path)
     journal.apply_transition(cycle, MACHINE, "open", by=by, at=now)
     cycle.pack_hash = hashlib.sha256(cycle.pack_json.encode()).digest()
@@ -96,7 +99,10 @@ def open_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 
 def postpone(by: Actor, cycle: Cycle, begins: datetime, now: datetime) -> None:
-    """Proposing begins on that day, not earlier as planned: every phase moves by as many days, and lasts as long."""
+    """Shift all phases by the same number of days so that proposing starts on the day of `begins`.
+
+    Does nothing if that day is not later than planned.
+    """
     permit(by, "cycle.postpone", cycle.place_id, cycle.path)
     phases = queries.phases(cycle.id)
     if not (days := rules.days_late(phases["proposing"].starts_at, begins, ZONE)):
@@ -109,7 +115,7 @@ def postpone(by: Actor, cycle: Cycle, begins: datetime, now: datetime) -> None:
 
 
 def end_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """Every proposal and project is final (C3): the clock ends the cycle."""
+    """End the cycle (C3). Raises `Refused` if any of its proposals or projects is not final."""
     permit(by, "cycle.end", cycle.place_id, cycle.path)
     require(not any(cycle_hooks.check_cycle_unfinished.emit(cycle.id)), rules.NOT_FINISHED)
     journal.apply_transition(cycle, MACHINE, "end", by=by, at=now)

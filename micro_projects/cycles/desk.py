@@ -1,4 +1,4 @@
-"""Offices that a community's cycles wait for and nobody holds, now or soon: one statement."""
+"""Task-list warnings about required staff roles that are vacant or about to expire."""
 
 from __future__ import annotations
 
@@ -30,21 +30,27 @@ SPEAKER = N_("承接单位经办人%(name)s在%(place)s的任期将满，从%(da
 TOLD = ("admin", "officer", "district")
 
 Terms = defaultdict[tuple[str, str | None, int | None], list[Staffed]]
-"""By path, role and, of a firm, its speaker."""
+"""Terms of office, keyed by area path, role and (for contractor representatives) person id."""
 
 
 class Gap(NamedTuple):
-    """From `day` nobody holds `role`: where its last term ends, or where it is usually held if that is past."""
+    """A role that is vacant from `day`.
+
+    `place` is where its last term ends or, if already vacant, where the role is normally held.
+    """
 
     place: Staffed
     role: str
     day: date
     community: str
-    """The code of one that lacks it."""
+    """The code of one affected community."""
 
 
 def empty_offices(actor: Actor, now: datetime) -> list[DeskItem]:
-    """The widest place first: to do for who appoints there, to know for the offices above."""
+    """Return task items for vacant and expiring roles in the actor's areas, using one query.
+
+    Administrators get tasks; other staff get informational items.
+    """
     paths, today = actor.paths(*TOLD), now.astimezone(ZONE).date()
     if not paths:
         return []
@@ -63,15 +69,20 @@ def empty_offices(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _most_urgent(item: DeskItem) -> tuple[bool, float]:
+    """Return a sort key that puts actionable items first, then the earliest deadline."""
     return item.waits, item.deadline.timestamp() if item.deadline else 0
 
 
 def _unheld(rows: Sequence[Staffed], today: date) -> date | None:
+    """Return the first day from `today` that none of the terms covers, or None if there is no gap."""
     return first_day_unheld([(row.from_on, row.until_on) for row in rows], today)
 
 
 def _gaps(rows: Sequence[Staffed], terms: Terms, today: date) -> list[Gap]:
-    """Each once, however many communities it leaves without."""
+    """Return the vacancies in required roles, highest area first.
+
+    A vacancy that affects several communities appears once.
+    """
     places = {row.path: row for row in rows}
     gaps: dict[tuple[str, str, date], Gap] = {}
     for community in (place for place in places.values() if place.has_cycle):
@@ -87,7 +98,7 @@ def _gaps(rows: Sequence[Staffed], terms: Terms, today: date) -> list[Gap]:
 
 
 def _ending(actor: Actor, gaps: Sequence[Gap]) -> Iterator[DeskItem]:
-    """A place's offices that end on one day are one line: often all do."""
+    """Yield one task item per area and day for roles that are about to expire."""
     alike: defaultdict[tuple[str, date], list[Gap]] = defaultdict(list)
     for gap in gaps:
         alike[gap.place.path, gap.day].append(gap)
@@ -103,6 +114,9 @@ def _line(
     facts: dict[str, Any],
     due: datetime | None = None,
 ) -> DeskItem:
+    """Build the task item for vacancies in one area, with message `own` for its administrator and `others` for
+    anyone else.
+    """
     place = same[0].place
     facts = facts | {"place": place.name, "role": _named([gap.role for gap in same])}
     if "admin" in actor.roles_in(place.path):
@@ -111,7 +125,10 @@ def _line(
 
 
 def _administrator(actor: Actor, district: Staffed, terms: Terms, today: date) -> Iterator[DeskItem]:
-    """After the district's last one only whoever operates the machine can appoint."""
+    """Yield a warning if the district has, or will soon have, no administrator.
+
+    After that only the server operator can appoint one.
+    """
     day = _unheld(terms[district.path, "admin", None], today)
     if day is None:
         return
@@ -125,7 +142,9 @@ def _administrator(actor: Actor, district: Staffed, terms: Terms, today: date) -
 
 
 def _speakers(actor: Actor, rows: Sequence[Staffed], terms: Terms, today: date) -> Iterator[DeskItem]:
-    """Each by name, for who can renew the term: nobody else acts for their firm."""
+    """Yield a renewal task for each contractor representative whose term is ending, if the actor administers the
+    area.
+    """
     for row in rows:
         if row.speaker_id and row.until_on and "admin" in actor.roles_in(row.path):
             theirs = [
@@ -139,9 +158,11 @@ def _speakers(actor: Actor, rows: Sequence[Staffed], terms: Terms, today: date) 
 
 
 def _named(roles: Sequence[str]) -> Sentence:
+    """Join the role names into one translatable message."""
     first = build_message(ROLES[roles[0]])
     return build_message(AND, one=first, other=_named(roles[1:])) if roles[1:] else first
 
 
 def _from(day: date) -> dict[str, Any]:
+    """Return `day` as a message parameter that renders as a date."""
     return {"day": {"day": day.isoformat()}}

@@ -1,4 +1,4 @@
-"""What this package puts in the public log; packages above say it. Shown in docs/disclosures.md."""
+"""The kinds of public log entry about cycles. Higher-level packages write the entries."""
 
 from __future__ import annotations
 
@@ -30,4 +30,4 @@ CODES = {
     "rule": RULES,
     "unit": UNITS,
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Labels for the codes in these entries' facts, by fact key (`kernel.disclosure.Codes`)."""

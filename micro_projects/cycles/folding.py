@@ -1,4 +1,4 @@
-"""A cycle's whole rule pack as a page folds it. It never changes, so each is written once per process and language."""
+"""Cached HTML rendering of a cycle's rules as collapsible groups."""
 
 from __future__ import annotations
 
@@ -14,13 +14,14 @@ from micro_projects.web.i18n.locale import language
 
 
 def folded(cycle: Cycle, before: Cycle | None) -> Markup:
-    """Every rule, group by group, beside what it was in the cycle `before`."""
+    """Render the cycle's rules as collapsible groups, showing changes from the cycle `before`."""
     last = (before.pack_json, before.year) if before else None
     return _folded(language(), cycle.pack_json, last)
 
 
 @lru_cache(maxsize=64)
 def _folded(lang: str, pack: str, last: tuple[str, int] | None) -> Markup:
+    """Render JSON-encoded rules as HTML, cached per language. `last` is the previous cycle's (rules JSON, year)."""
     before = Pack.thawed(last[0].encode()) if last else None
     parts = pack_table.parts(Pack.thawed(pack.encode()), before=before)
     year = {"year": last[1]} if last else None

@@ -1,4 +1,4 @@
-"""Planning a year's cycle: its dates, and every rule of its pack, as the table (`pack_groups`) has them. Shape only."""
+"""Forms for planning and opening a cycle. The rule fields are generated from `pack_groups`."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ _SHARE = _l("请填写 0 到 100 之间的数，最多两位小数；也可以�
 
 class _Day(DateField):  # type: ignore[misc]  # the library has no types
     def process_formdata(self, valuelist: list[str]) -> None:
-        """A wrong date is said in our words."""
+        """Parse the date, replacing WTForms' error message with ours."""
         try:
             super().process_formdata(valuelist)
         except ValueError as wrong:
@@ -48,7 +48,7 @@ class _Day(DateField):  # type: ignore[misc]  # the library has no types
 
 class _Whole(IntegerField):  # type: ignore[misc]  # the library has no types
     def process_formdata(self, valuelist: list[str]) -> None:
-        """A wrong number is said in our words."""
+        """Parse the integer, replacing WTForms' error message with ours."""
         try:
             super().process_formdata(valuelist)
         except ValueError as wrong:
@@ -56,21 +56,26 @@ class _Whole(IntegerField):  # type: ignore[misc]  # the library has no types
 
 
 class _Percent(DecimalField):  # type: ignore[misc]  # the library has no types
-    """A share of a hundred, kept as basis points: its data is what a pack holds."""
+    """A percentage field whose data is in basis points."""
 
     def process_formdata(self, valuelist: list[str]) -> None:
-        """``5``, ``5%`` or ``2/3``; a wrong share is said in our words."""
+        """Parse ``5``, ``5%`` or ``2/3`` into basis points. Raises `ValueError` on invalid input."""
         if valuelist:
             self.data = None
             self.data = _basis_points(valuelist[0])
 
     def _value(self) -> str:
+        """Return the submitted text, or else the stored basis points as a percentage."""
         if self.raw_data:
             return str(self.raw_data[0])
         return "" if self.data is None else f"{(Decimal(self.data) / 100).normalize():f}"
 
 
 def _basis_points(typed: str) -> int | None:
+    """Convert a typed percentage or fraction to basis points; None if blank.
+
+    Raises `ValueError` if invalid, outside 0–100% or finer than 0.01%.
+    """
     text = typed.strip().rstrip("%％").strip()
     if not text:
         return None
@@ -87,7 +92,7 @@ def _basis_points(typed: str) -> int | None:
 
 
 class _Sent:
-    """Something must be typed; a rule that was not sent at all stays what the form began with."""
+    """A validator that rejects a blank field but keeps the initial value of a field that was not submitted."""
 
     field_flags = {"required": True}
 
@@ -99,7 +104,7 @@ class _Sent:
 
 
 class Input(NamedTuple):
-    """One field of the page: the rule it sets, and which of its parts."""
+    """One form field: the rule it sets and, for a multi-part rule, which part."""
 
     name: str
     entry: Entry
@@ -110,13 +115,14 @@ _PREFIX = {"caps": "cap_", "notice_days": "days_"}
 
 
 def inputs(entry: Entry) -> list[Input]:
-    """The fields that set one rule."""
+    """Return the form fields for one rule: one per part, or a single field."""
     if not entry.parts:
         return [Input(entry.name, entry)]
     return [Input(_PREFIX[entry.name] + part.lower(), entry, part) for part in entry.parts]
 
 
 def _field(one: Input) -> Any:
+    """Build the WTForms field that suits the rule's unit."""
     entry = one.entry
     label = _l(entry.label)
     if one.part:
@@ -134,7 +140,7 @@ def _field(one: Input) -> Any:
 
 
 class PlanCycle(Form):
-    """A cycle's year, its phases' earliest dates, and its rules: a field for each is added below."""
+    """The cycle planning form: year, earliest phase dates and one field per rule (added below)."""
 
     year = _Whole(_l("年份"), [_NEEDED, NumberRange(2020, 2100, _l("请填写像 2026 这样的年份。"))])
     proposing_from = _Day(_l("提案征集开始"), [_NEEDED])
@@ -147,7 +153,7 @@ class PlanCycle(Form):
     back = SubmitField(_l("返回修改"))
 
     def take(self, faults: Sequence[Fault]) -> bool:
-        """Show what is wrong with the pack beside its fields; whether anything is."""
+        """Attach rule validation errors to their fields and return whether there were any."""
         for fault in faults:
             own = inputs(ENTRIES[fault.rule])
             field: Any = self[next((one.name for one in own if one.part == fault.part), own[0].name)]
@@ -155,22 +161,23 @@ class PlanCycle(Form):
         return bool(faults)
 
     def pack(self) -> Pack:
-        """The pack as typed."""
+        """Build a `Pack` from the submitted rule fields."""
         return Pack(**{name: self._rule(entry) for name, entry in ENTRIES.items()})
 
     def _rule(self, entry: Entry) -> Any:
+        """Return one rule's submitted value: a dict by part for multi-part rules, otherwise a single value."""
         typed = {one.part: self.typed(one) for one in inputs(entry)}
         return typed if entry.parts else typed[""]
 
     def typed(self, one: Input) -> Any:
-        """What stands in a field, as a pack holds it; None when that is nothing that can be read."""
+        """Return a field's data in the form `Pack` stores it, or None if it could not be parsed."""
         data = self[one.name].data
         if one.entry.unit == SEVERAL:
             return " ".join(code for code in one.entry.words if code in (data or ()))
         return data.fen if isinstance(data, Money) else data
 
     def dates(self) -> dict[str, tuple[datetime, datetime | None]]:
-        """The phases as instants: a day begins at midnight in the community's zone."""
+        """Return each phase's (start, end) as local midnights. Only proposing has an end."""
         return {
             "proposing": (
                 midnight(self.proposing_from.data, ZONE),
@@ -188,17 +195,17 @@ for _entry in ENTRIES.values():
 
 
 class OpenCycle(Form):
-    """One press: what will be published stands above it."""
+    """The confirmation form for opening a cycle."""
 
     submit = SubmitField(_l("启动年度工作，公布规则"))
 
 
 LEAD = timedelta(days=14)
-"""How long after it is planned a cycle usually asks for ideas, at the soonest."""
+"""The default minimum time between planning a cycle and the start of proposing."""
 
 
 def starting(year: int, today: date, pack: Pack | None = None) -> dict[str, Any]:
-    """What the form holds before anybody typed: last year's pack, else the default; dates a year usually has."""
+    """Return the planning form's initial data: typical phase dates and the rules of `pack` (default rules if None)."""
     first = max(today + LEAD, date(year, 1, 1))
     days = [first + timedelta(days=n) for n in (0, 29, 44, 86, 120)]
     names = ("proposing_from", "proposing_to", "deliberating_from", "voting_from", "executing_from")
@@ -206,7 +213,7 @@ def starting(year: int, today: date, pack: Pack | None = None) -> dict[str, Any]
 
 
 def as_typed(pack: Pack) -> Iterator[tuple[str, Any]]:
-    """A pack's rules as the fields hold them."""
+    """Yield (field name, form value) for each rule of `pack`."""
     for entry in ENTRIES.values():
         value = getattr(pack, entry.name)
         for one in inputs(entry):

@@ -1,4 +1,4 @@
-"""What cycles answers: the council's motion to open a cycle (C1)."""
+"""Hook implementations for cycles: the council's opening motion (C1), task items and links."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ OPENING_MOTION = N_("同意按公布的实施细则和日程，启动%(year)d年
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
-    """A cycle as others speak of it."""
+    """Return the title and URL of each cycle, by id."""
     rows = db.session.scalars(select(Cycle).where(Cycle.id.in_(ids)))
     return {
         c.id: Described(
@@ -42,7 +42,7 @@ def describe(ids: Sequence[int]) -> dict[int, Described]:
 
 
 def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Planned cycles wait for the council's motion."""
+    """Return an opening motion for each of the community's planned cycles."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     rows = db.session.scalars(query.where(SubjectRow.place_id == place_id, Cycle.state == "planned"))
     return [
@@ -58,12 +58,12 @@ def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def motion_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """Carried: the officer may open it."""
+    """Apply the council's decision on opening a cycle. If carried, the officer may open it."""
     actions.decided(subject_id, choice == "carry", by, now)
 
 
 def interested(subject_id: int) -> set[int]:
-    """Nobody has a private interest in a year's cycle."""
+    """Return an empty set: nobody has a conflict of interest with a cycle."""
     return set()
 
 
@@ -73,7 +73,9 @@ BEGIN_ONE = N_("%(place)s还没有启动本年度工作，居民还不能提案�
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Moved cycles for the officer to open; for the moderator planned ones, and places that have none."""
+    """Return cycle tasks: approved cycles for officers to open; for moderators, planned cycles and communities that
+    need one.
+    """
     items = []
     for cycle in queries.in_state("moved") if "officer" in actor.roles else ():
         if may(actor, "cycle.open", cycle.place_id, cycle.path):
@@ -90,6 +92,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _address(cycle: Cycle) -> dict[str, object]:
+    """Return the URL arguments (community code and year) of a cycle."""
     return {"place": cycle.code.rpartition("-")[0], "year": cycle.year}
 
 

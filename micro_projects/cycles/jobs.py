@@ -1,4 +1,4 @@
-"""What the clock does for cycles: end those whose every proposal and project is final (C3)."""
+"""Scheduled jobs that end finished cycles (C3) and announce the proposing window."""
 
 from __future__ import annotations
 
@@ -16,33 +16,35 @@ from micro_projects.kernel.jobs import Due, Job
 
 
 def finished(now: datetime) -> Iterator[Due]:
-    """Open cycles past their proposing window with nothing unfinished."""
+    """Yield a due job for each open cycle whose proposing window is over and that has nothing unfinished."""
     for cycle_id, ends in queries.past_proposing(now, _waits()):
         if not any(cycle_hooks.check_cycle_unfinished.emit(cycle_id)):
             yield Due(str(cycle_id), ends)
 
 
 def _waits() -> list[ColumnElement[bool]]:
-    """Projects and money first: they hold a cycle for most of its year, and say so soonest.
+    """Return the SQL conditions under which a cycle is unfinished.
 
-    All but the first are asked by the phase, so only where that is over.
+    Projects and money come first because they match most often. The others are correlated to `Phase`, so they run
+    only where proposing is over.
     """
     first = cycle_hooks.select_cycle_unfinished.emit(Cycle.id)[-1:]
     return first + cycle_hooks.select_cycle_unfinished.emit(Phase.cycle_id)[-2::-1]
 
 
 def wind_up(due: Due, now: datetime) -> bool:
-    """Where much ends with it, a part of that."""
+    """Close one batch of items that end with a finished cycle, and return whether there were any."""
     cycle = queries.by_id(int(due.key))
     return _may_end(cycle) and any(cycle_hooks.wind_up_cycle.emit(cycle, CLOCK_ACTOR, now))
 
 
 def _may_end(cycle: Cycle) -> bool:
+    """Return whether the cycle is open and has nothing unfinished."""
     return cycle.state == "open" and not any(cycle_hooks.check_cycle_unfinished.emit(cycle.id))
 
 
 def end(due: Due, now: datetime) -> None:
-    """End one; refused, and so due again later, when something came since it was found finished."""
+    """End the due cycle. Raises `Refused`, and is retried later, if new work has appeared in the meantime."""
     actions.end_cycle(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 

@@ -1,4 +1,4 @@
-"""The cycle with its phases."""
+"""Database models for cycles and their phases."""
 
 from datetime import datetime
 
@@ -13,25 +13,28 @@ from micro_projects.extensions import Base
 
 
 class Cycle(IsSubject, HasState, Base):
-    """A community's year. Its code is ``FT-LH-2026``, its address ``/c/FT-LH/2026``."""
+    """One community's budget year. Its code is like ``FT-LH-2026`` and its URL ``/c/FT-LH/2026``."""
 
     __tablename__ = "cycle"
     KIND = "cycle"
 
     year: Mapped[int]
     pack_json: Mapped[str]
-    """Canonical JSON of the rule pack; frozen once the cycle is open."""
+    """The cycle rules as canonical JSON; frozen once the cycle is open."""
     pack_hash: Mapped[bytes | None]
-    """SHA-256 of it, set when the cycle opens."""
+    """SHA-256 of `pack_json`, set when the cycle opens."""
 
     @property
     def pack(self) -> Pack:
-        """The rule pack."""
+        """The cycle's rules, parsed from `pack_json`."""
         return Pack.thawed(self.pack_json.encode())
 
 
 class Phase(Base):
-    """A dated part of a cycle. Dates are earliest dates: a gate may delay the next, never hasten it."""
+    """A dated phase of a cycle.
+
+    Dates are the earliest possible: a notice period may delay a phase but never advance it.
+    """
 
     __tablename__ = "phase"
     __table_args__ = (

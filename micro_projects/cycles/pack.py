@@ -1,6 +1,6 @@
-"""The rule pack (规则包): the numbers and choices of a cycle, frozen and hashed when it opens.
+"""The cycle rules (实施细则): configurable numbers and choices, frozen and hashed when a cycle opens.
 
-Shares are whole basis points (1/10,000), so that the pack is canonical JSON without a float.
+Percentages are integer basis points (1/10,000), so the canonical JSON contains no floats.
 """
 
 from __future__ import annotations
@@ -17,12 +17,15 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
 
 KINDS = _KINDS
-"""What a proposal may ask for, each with its own cap."""
+"""Proposal categories, each with its own cost cap."""
 
 
 @dataclass(frozen=True, slots=True)
 class Pack:
-    """The default is `shenzhen` (procedure: The default rule pack). Amounts in fen, shares in basis points."""
+    """The rules of one cycle; the defaults are the `shenzhen` set.
+
+    Amounts are in fen, percentages in basis points.
+    """
 
     name: str = "shenzhen"
     pool: int = 2_000_000_00
@@ -120,44 +123,47 @@ class Pack:
     defect_days: int = 10
 
     def quorum_share(self) -> Fraction:
-        """⅔ is written 6667 and meant exactly."""
+        """Return the quorum as an exact fraction; 6667 basis points means exactly ⅔."""
         return Fraction(2, 3) if self.quorum == 6667 else Fraction(self.quorum, 10_000)
 
     def cap(self, kind: str) -> Money:
-        """The most a proposal of `kind` may cost."""
+        """Return the maximum cost of a proposal of category `kind`."""
         return Money(self.caps[kind])
 
     def share(self, basis_points: int, of: Money) -> Money:
-        """A share of an amount, rounded down to the fen."""
+        """Return `basis_points` of the amount `of`, rounded down to the fen."""
         return of * Fraction(basis_points, 10_000)
 
     def round_budget(self) -> Money:
-        """What the residents decide over: the pool less both reserves."""
+        """Return the budget put to the vote: the cycle's budget less both reserves."""
         pool = Money(self.pool)
         return pool - self.share(self.variation_reserve, pool) - self.share(self.urgent_reserve, pool)
 
     def frozen(self) -> bytes:
-        """Canonical JSON: what is hashed, disclosed and kept."""
+        """Serialise the rules to the canonical JSON that is hashed, published and stored."""
         return canonical.dump(asdict(self))
 
     @classmethod
     @lru_cache(maxsize=1024)
     def thawed(cls, frozen: bytes) -> Pack:
-        """The pack of its canonical JSON, which is the same pack for ever; TypeError when a rule is unknown."""
+        """Parse rules from canonical JSON (cached). Raises `TypeError` for an unknown rule."""
         value: Any = canonical.load(frozen)
         return cls.said(value)
 
     @classmethod
     def said(cls, value: Mapping[str, Any]) -> Pack:
-        """The pack as it was frozen. Rules that came later have their usual numbers, but nobody pays by one."""
+        """Build rules from a stored mapping.
+
+        Rules introduced later get their defaults, except that late-delivery penalties are zero.
+        """
         days = {**Pack().notice_days, **value["notice_days"]}
         return cls(**{"penalty": 0, "penalty_most": 0, **value, "notice_days": days})
 
 
 SOURCE = frozenset({"caps", "quorum", "majority"})
-"""Rules that published guidance gives (Shenzhen 2015–2016); every other number is our default."""
+"""Rules whose defaults come from published guidance (Shenzhen 2015–2016). The other defaults are ours."""
 
 LABELS: dict[str, str] = {name: entry.label for name, entry in ENTRIES.items()}
-"""What people read for each rule, in the order of the table (`pack_groups`)."""
+"""The display label of each rule, in `pack_groups` order."""
 
 assert set(LABELS) | {"name"} == {f.name for f in fields(Pack)}

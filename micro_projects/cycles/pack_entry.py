@@ -1,4 +1,4 @@
-"""What the table of a pack's rules (`pack_groups`) is written in: one entry for each rule. Pure."""
+"""Types that describe each cycle rule: its label, unit and bounds. Used by `pack_groups`."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from micro_projects.kernel.refusal import N_
 
 MONEY, SHARE, YES, ONE, SEVERAL = "money", "share", "yes", "one", "several"
-"""Units that are no plain number: fen, basis points, yes or no, one or several of `Entry.words`."""
+"""Special units: fen, basis points, boolean, and single or multiple choice from `Entry.words`."""
 
 WORKING_DAYS = N_("%(n)s 个工作日")
 DAYS = N_("%(n)s 天")
@@ -22,32 +22,32 @@ TOO_SHORT = N_("太短办不完，太长等于没有期限。")
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """One rule of the pack: what people read, how it is typed and shown, and what it may be."""
+    """The definition of one cycle rule: label, unit and allowed values."""
 
     name: str
     label: str
     says: str
-    """What it does, in one sentence."""
+    """A one-sentence explanation of the rule."""
     low: int = 1
     high: int = 60
     unit: str = WORKING_DAYS
-    """How its number is said, or one of the units above."""
+    """A message template for the number, or one of the special units above."""
     why: str = TOO_SHORT
-    """Why there is a least and a most."""
+    """The reason for the lower and upper bounds."""
     when: tuple[str, ...] = ()
-    """Only then it says anything: in each, one of ``rule=value rule=value`` must hold."""
+    """Conditions for the rule to apply: in each string, one of the ``rule=value`` alternatives must hold."""
     words: Mapping[str, str] = field(default_factory=dict)
-    """What may be chosen, by its code; of a number: the parts that each have their own."""
+    """Labels by code: the choices of a choice rule, or the parts of a multi-part numeric rule."""
 
     @property
     def parts(self) -> Mapping[str, str]:
-        """A rule of several numbers: what each is for; empty when it has one value."""
+        """The labels of a multi-part rule's parts, by code; empty for a single-valued rule."""
         return {} if self.unit in (ONE, SEVERAL) else self.words
 
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """Rules that belong together, as the pages fold them."""
+    """A group of related rules, displayed as one collapsible section."""
 
     code: str
     title: str

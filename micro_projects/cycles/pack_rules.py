@@ -1,4 +1,4 @@
-"""What a rule pack may say: each rule within its bounds (`pack_groups`), and none against another (C1). Pure."""
+"""Pure validation of cycle rules: each within its bounds, and none contradicting another (C1)."""
 
 from __future__ import annotations
 
@@ -25,17 +25,17 @@ UNITS = voting.UNITS
 
 @unpacks_until("why")
 class Fault(NamedTuple):
-    """What is wrong with one rule: which, why in words, and the amounts and names of rules the words need."""
+    """A validation error: the rule's name, a message and the message's parameters."""
 
     rule: str
     why: str
     facts: Mapping[str, Any] = {}
     part: str = ""
-    """Of a rule with several numbers: which."""
+    """The affected part of a multi-part rule."""
 
 
 OUTSIDE = N_("只能填%(low)s到%(high)s：%(why)s")
-"""Its `facts` are the entry's own bounds."""
+"""The out-of-range message; its parameters come from the rule's definition."""
 _CHOICE = N_("请从列表里选择。")
 _CHANNELS = N_("请从列表里选择投票渠道，每种一次。")
 _OPEN_TO_ALL = N_("网上和纸质至少要有一种：投票点和投票码只是补充。")
@@ -50,14 +50,14 @@ _NEVER = N_("比每一类的“%(other)s”都高，就没有项目需要比价�
 
 
 def faults(pack: Pack) -> list[Fault]:
-    """What is wrong with a pack; nothing when it may be planned."""
+    """Return all validation errors in the rules; empty if they are valid."""
     found = [fault for entry in ENTRIES.values() for fault in _outside(pack, entry)]
     wrong = {fault.rule for fault in found}
     return found + [fault for fault in _against(pack, wrong) if fault.rule not in wrong]
 
 
 def _outside(pack: Pack, entry: Entry) -> Iterator[Fault]:
-    """One rule by itself."""
+    """Yield errors for a rule whose value is out of range or not an allowed choice."""
     value = getattr(pack, entry.name)
     if entry.unit == ONE and value not in entry.words:
         yield Fault(entry.name, _CHOICE)
@@ -72,7 +72,7 @@ def _outside(pack: Pack, entry: Entry) -> Iterator[Fault]:
 
 
 def _against(pack: Pack, wrong: set[str]) -> Iterator[Fault]:
-    """Rules that contradict each other; where one of both is out of bounds already, that is said alone."""
+    """Yield errors for rules that contradict each other. Budget checks are skipped if their inputs are in `wrong`."""
     yield from _ways_to_vote(pack)
     if not wrong & {"pool", "variation_reserve", "urgent_reserve"}:
         yield from _money(pack)
@@ -83,7 +83,7 @@ def _against(pack: Pack, wrong: set[str]) -> Iterator[Fault]:
         yield Fault("evaluate_again_days", _AFTER, {"other": ENTRIES["evaluate_after_days"].label})
     if pack.freeze_days <= pack.notice_days["D2"]:
         yield Fault("freeze_days", _AFTER, {"other": ENTRIES["notice_days"].label})
-    for rule in ("appeal_council_days", "refusal_days"):  # seven days hold five working days
+    for rule in ("appeal_council_days", "refusal_days"):  # seven calendar days contain five working days
         if pack.convene_days * 5 > getattr(pack, rule) * 7:
             yield Fault(rule, _NO_TIME, {"other": ENTRIES["convene_days"].label})
     if pack.quotations_from > max(pack.caps.values()):
@@ -91,6 +91,7 @@ def _against(pack: Pack, wrong: set[str]) -> Iterator[Fault]:
 
 
 def _money(pack: Pack) -> Iterator[Fault]:
+    """Yield errors if the reserves, cost caps or allowed overshoot do not fit the budget."""
     if pack.variation_reserve + pack.urgent_reserve > 5_000:
         yield Fault("variation_reserve", _RESERVES)
         return
@@ -98,13 +99,15 @@ def _money(pack: Pack) -> Iterator[Fault]:
     for kind, cap in pack.caps.items():
         if Money(cap) > budget:
             yield Fault("caps", _CAP, {"budget": budget}, kind)
-    # what the last project may cost beyond the budget comes from the urgent reserve: no more than is in it
+    # The overshoot is paid from the urgent reserve, so it cannot exceed it.
     if pack.share(pack.overshoot, budget) > pack.share(pack.urgent_reserve, Money(pack.pool)):
         yield Fault("overshoot", _OVERSHOOT)
 
 
 def _ways_to_vote(pack: Pack) -> Iterator[Fault]:
-    """The channels, and what only a sealed ballot has."""
+    """Yield errors if neither web nor paper voting is enabled, or a paper-only vote enables receipts or key
+    trustees.
+    """
     channels = pack.channels.split()
     if not {"web", "paper"} & set(channels):
         yield Fault("channels", _OPEN_TO_ALL)
@@ -113,15 +116,16 @@ def _ways_to_vote(pack: Pack) -> Iterator[Fault]:
 
 
 def in_points(pack: Pack) -> bool:
-    """Whether the counting rule's score is points, not ballots: then a least score is a number of points too."""
+    """Return whether projects are scored in points (ranked or points ballots) rather than votes."""
     return pack.ballot_form in ("ranked", "points")
 
 
 def fits(pack: Pack, name: str) -> bool:
-    """Whether a rule says anything in this pack: what no ballot, count or channel of its uses is not shown."""
+    """Return whether rule `name` applies, given the pack's ballot type, counting rule and channels."""
     return all(any(_is(pack, one) for one in group.split()) for group in ENTRIES[name].when)
 
 
 def _is(pack: Pack, said: str) -> bool:
+    """Return whether the condition `said`, written ``rule=value``, holds in the pack."""
     rule, _, value = said.partition("=")
     return value in getattr(pack, rule).split()

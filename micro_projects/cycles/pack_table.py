@@ -1,4 +1,4 @@
-"""A rule pack as people read it: each rule with what it does, where its number comes from, and what it was before."""
+"""Formatting of cycle rules for display, with each rule's explanation, source and previous value."""
 
 from __future__ import annotations
 
@@ -19,30 +19,30 @@ from micro_projects.kernel.refusal import N_
 _YES, _NO = N_("是"), N_("否")
 _POINTS = N_("%(n)s 分")
 _PER_BALLOT = N_("每张选票 %(n)s 分")
-"""A least score and a least share, where the score is points: ``1%`` of the ballots is 0.01 point a ballot."""
+"""The minimum share when scores are points: 1% of the ballots is 0.01 point per ballot."""
 SHENZHEN = N_("深圳市2015—2016年的公开指引")
-"""Which published guidance the default pack rests on (`pack.SOURCE`: in which rules)."""
+"""The published guidance behind the defaults listed in `pack.SOURCE`."""
 OWN, GUIDANCE, DEFAULT = ORIGINS = (N_("本社区自定"), N_("公开的政府指引"), N_("系统默认"))
-"""Where a rule comes from; the community's own are what people look for first."""
+"""Labels for a rule's source, in display order."""
 
 
 @dataclass(frozen=True, slots=True)
 class PackLine:
-    """One rule: what it is, what it says, where that comes from, and our default where it differs."""
+    """One rule formatted for display. `default` is set only where the value differs from it."""
 
     label: str
     value: str
     source: str
     default: str = ""
     says: str = ""
-    """What the rule does, in one sentence."""
+    """A one-sentence explanation of the rule."""
     before: str = ""
-    """What it was in the pack this one is compared with, where it differs."""
+    """The value in the previous rules, if different."""
 
 
 @dataclass(frozen=True, slots=True)
 class PackPart:
-    """The rules of one group, as the pages fold them."""
+    """One collapsible group of formatted rules."""
 
     title: str
     says: str
@@ -50,17 +50,17 @@ class PackPart:
 
     @property
     def changed(self) -> int:
-        """In how many it differs from the pack before."""
+        """The number of rules in this group that differ from the previous cycle's."""
         return sum(bool(line.before) for line in self.lines)
 
 
 def lines(pack: Pack, only: Collection[str] = (), before: Pack | None = None) -> list[PackLine]:
-    """Every rule of a pack that says anything in it (or only some), in the table's order."""
+    """Format the pack's applicable rules (or those in `only`) in display order, noting changes from `before`."""
     return [_line(pack, name, before) for name in LABELS if (not only or name in only) and fits(pack, name)]
 
 
 def parts(pack: Pack, only: Collection[str] = (), before: Pack | None = None) -> list[PackPart]:
-    """The same, group by group."""
+    """Format the pack's applicable rules (or those in `only`) by group, omitting empty groups."""
     made = []
     for group in GROUPS:
         names = [e.name for e in group.entries if not only or e.name in only]
@@ -70,13 +70,14 @@ def parts(pack: Pack, only: Collection[str] = (), before: Pack | None = None) ->
 
 
 def changed(pack: Pack, before: Pack | None = None) -> list[PackLine]:
-    """The rules in which a pack differs from the one before, else from the default."""
+    """Format the applicable rules that differ from `before`, or from the defaults if it is None."""
     other = before or Pack()
     differs = [name for name in LABELS if getattr(pack, name) != getattr(other, name)]
     return [_line(pack, name, before) for name in differs if fits(pack, name)]
 
 
 def _line(pack: Pack, name: str, before: Pack | None = None) -> PackLine:
+    """Format one rule with its source, and with its default and previous values where they differ."""
     value, standard = getattr(pack, name), getattr(Pack(), name)
     made = PackLine(_(LABELS[name]), said(pack, name), usual_source(name), says=_(ENTRIES[name].says))
     if value != standard:
@@ -88,7 +89,7 @@ def _line(pack: Pack, name: str, before: Pack | None = None) -> PackLine:
 
 
 def usual_source(name: str) -> str:
-    """Where our default comes from."""
+    """Return the translated source of a rule's default: government guidance or system default."""
     return str(_(GUIDANCE if name in SOURCE else DEFAULT))
 
 
@@ -96,20 +97,20 @@ _SCORES = {"min_score_floor", "min_score_share"}
 
 
 def said(pack: Pack, name: str) -> str:
-    """What a pack says of one rule, in words."""
+    """Format the pack's value for rule `name`, expressing minimum scores in points where the ballot type needs it."""
     value = getattr(pack, name)
     return _in_points(name, value) if name in _SCORES and in_points(pack) else shown(name, value)
 
 
 def _in_points(name: str, value: int) -> str:
-    """The threshold of a ranked or points round: its score is points."""
+    """Format a minimum-score rule in points, for ranked or points ballots."""
     if name == "min_score_floor":
         return str(_(_POINTS, n=value))
     return str(_(_PER_BALLOT, n=f"{(Decimal(value) / 10_000).normalize():f}"))
 
 
 def notice_ground(pack: Pack, kind: str) -> str:
-    """On what a notice's period rests: the line of the rule pack, and the guidance it comes from where there is any."""
+    """Return a sentence citing the rule, and any guidance, that sets the period for notices of `kind`."""
     days, standard = pack.notice_days.get(kind), Pack().notice_days.get(kind)
     if days is None:
         return str(_("本年度实施细则没有给这一类规定公示期，公布即可，不等期满"))
@@ -132,11 +133,11 @@ _EXACT = {
     ("majority", 5000): N_("超过到会有权表决人数的一半"),
     ("majority", 6667): N_("超过到会有权表决人数的 ⅔"),
 }
-"""Shares that are said as the fraction they mean."""
+"""Percentages that are displayed as the fraction they stand for."""
 
 
 def shown(name: str, value: Any) -> str:
-    """One rule's value in words."""
+    """Format a value of rule `name` as translated text with its unit."""
     entry = ENTRIES[name]
     if entry.parts:
         return str(_("；")).join(_of_part(name, part, value[part]) for part in sorted(value))
@@ -150,7 +151,7 @@ def shown(name: str, value: Any) -> str:
 
 
 def percent(basis_points: int) -> str:
-    """``5%``, ``2.5%``."""
+    """Format basis points as a percentage, such as ``2.5%``."""
     return f"{(Decimal(basis_points) / 100).normalize():f}%"
 
 
@@ -162,19 +163,19 @@ _UNITS: dict[str, Callable[[int], str]] = {
 
 
 def amount(unit: str, value: int) -> str:
-    """A number with its unit."""
+    """Format a rule's number with its unit."""
     return _UNITS[unit](value) if unit in _UNITS else str(_(unit, n=value))
 
 
 def _of_part(name: str, part: str, value: int) -> str:
-    """One of several numbers: ``工程 ¥400,000.00``."""
+    """Format one part of a multi-part rule, such as ``工程 ¥400,000.00``."""
     entry = ENTRIES[name]
     what = _(entry.parts.get(part, part))
     return str(_("%(what)s %(amount)s", what=what, amount=amount(entry.unit, value)))
 
 
 def fault_words(fault: Fault) -> str:
-    """What is wrong with a rule, why, and what is allowed."""
+    """Return the translated message for a rule validation error."""
     facts = {key: _(value) if isinstance(value, str) else str(value) for key, value in fault.facts.items()}
     if fault.why == OUTSIDE:
         entry = ENTRIES[fault.rule]

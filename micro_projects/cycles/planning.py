@@ -1,4 +1,4 @@
-"""What stands beside each field of the planning page: what the rule does, what is usual, and what it was last year."""
+"""View models for the cycle planning form: each field's explanation, default and previous value."""
 
 from __future__ import annotations
 
@@ -22,25 +22,25 @@ _USUAL = Pack()
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """One field with what is said of it."""
+    """The help text displayed beside one rule field."""
 
     name: str
     says: str
     usual: str
     was: str
-    """What it was in the cycle before, where that is not the usual."""
+    """The previous cycle's value, if it differs from the default or from the field."""
     differs: bool
-    """Whether what stands in the field is something else than that."""
+    """Whether the field's value differs from the previous cycle's."""
     unit: str
-    """Written behind the number."""
+    """The unit displayed after the number."""
     when: tuple[str, ...]
     written: str = ""
-    """The whole field as the page has it, where nothing was typed and all is as usual."""
+    """Pre-rendered HTML, set when the field is untouched and holds the default."""
 
 
 @dataclass(frozen=True, slots=True)
 class Fold:
-    """One group of fields; open when something in it needs looking at."""
+    """A collapsible group of rule fields."""
 
     title: str
     says: str
@@ -49,12 +49,12 @@ class Fold:
 
     @property
     def changed(self) -> int:
-        """How many differ from the cycle before."""
+        """The number of fields that differ from the previous cycle."""
         return sum(line.differs for line in self.lines)
 
 
 def folds(form: PlanCycle, before: Cycle | None) -> list[Fold]:
-    """Every rule, group by group; the money is open from the start, since no two years have the same."""
+    """Return the form's rule fields by group. The budget group and groups with errors start expanded."""
     last = before.pack if before else None
     made = []
     for group in GROUPS:
@@ -65,6 +65,7 @@ def folds(form: PlanCycle, before: Cycle | None) -> list[Fold]:
 
 
 def _line(form: PlanCycle, one: Input, last: Pack | None) -> Line:
+    """Build one field's help text against the previous rules `last`, reusing cached HTML for an untouched default."""
     line, was = _usual(language())[one.name], _value(last or _USUAL, one)
     differs = last is not None and form.typed(one) not in (None, was)
     if differs or was != _value(_USUAL, one):
@@ -78,7 +79,7 @@ def _line(form: PlanCycle, one: Input, last: Pack | None) -> Line:
 
 @cache
 def _untouched(spoken: str) -> dict[str, tuple[Any, Line]]:
-    """What each field usually holds, and its line written with that: the same in every community and year."""
+    """Return each field's default data and pre-rendered `Line`, by name, cached per language `spoken`."""
     form = PlanCycle(formdata=None, data=dict(as_typed(_USUAL)), meta={"csrf": False})
     rule = get_template_attribute("cycles/_rules.html", "rule")
     return {
@@ -89,11 +90,12 @@ def _untouched(spoken: str) -> dict[str, tuple[Any, Line]]:
 
 @cache
 def _usual(spoken: str) -> dict[str, Line]:
-    """Each field's line where all is as usual, in the language that is being `spoken`."""
+    """Return each field's default `Line`, by name, cached per language `spoken`."""
     return {one.name: _as_usual(one) for entry in ENTRIES.values() for one in inputs(entry)}
 
 
 def _as_usual(one: Input) -> Line:
+    """Build a field's help text showing its default value and the default's source."""
     entry, usual = one.entry, _shown(one, _value(_USUAL, one))
     first = not one.part or next(iter(entry.parts)) == one.part
     said = _("默认为%(value)s（%(source)s）", value=usual, source=usual_source(entry.name))
@@ -101,15 +103,18 @@ def _as_usual(one: Input) -> Line:
 
 
 def _value(pack: Pack, one: Input) -> Any:
+    """Return the pack's value for the rule, or rule part, that the field sets."""
     value = getattr(pack, one.entry.name)
     return value[one.part] if one.part else value
 
 
 def _shown(one: Input, value: Any) -> str:
+    """Format a field's value for display."""
     return amount(one.entry.unit, value) if one.part else shown(one.entry.name, value)
 
 
 def _unit(entry: Entry) -> str:
+    """Return the unit label to display after a rule's input; empty for money, choices and booleans."""
     if entry.unit in (MONEY, ONE, SEVERAL, YES):
         return ""
     return "%" if entry.unit == SHARE else _(entry.unit, n="").strip()

@@ -1,4 +1,4 @@
-"""Reading cycles and their phases."""
+"""Queries for cycles, their phases and their rules."""
 
 from __future__ import annotations
 
@@ -24,86 +24,94 @@ from micro_projects.kernel.refusal import require_found
 
 
 def cycle(community: str, year: int) -> Cycle:
-    """The cycle of a community's year; refused (404) when there is none."""
+    """Return a community's cycle for the year. Raises `Refused` (404) if there is none."""
     return require_found(find(community, year), NO_CYCLE)
 
 
 def find(community: str, year: int) -> Cycle | None:
-    """The cycle of a community's year, if there is one."""
+    """Return the cycle for a community code and year, or None."""
     return db.session.scalars(*_coded(f"{community}-{year}")).first()
 
 
 @built_once
 def _coded(code: str) -> Select[Cycle]:
+    """Build the query for the cycle with this code."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     return query.where(SubjectRow.kind == "cycle", SubjectRow.code == code).limit(1)
 
 
 def by_id(cycle_id: int) -> Cycle:
-    """The cycle a subject belongs to."""
+    """Return the cycle with this id. Raises `NoResultFound` if there is none."""
     return db.session.get_one(Cycle, cycle_id)
 
 
 def of_place(place_id: int) -> Sequence[Cycle]:
-    """A community's cycles, newest first."""
+    """Return a community's cycles, newest first."""
     return db.session.scalars(*_of_place(place_id)).all()
 
 
 @built_once
 def _of_place(place_id: int) -> Select[Cycle]:
+    """Build the query for a community's cycles, newest first."""
     return _of(place_id).order_by(Cycle.year.desc())
 
 
 def newest(place_id: int) -> Cycle | None:
-    """A community's newest cycle, if it has one."""
+    """Return a community's newest cycle, or None."""
     return db.session.scalar(_of(place_id).order_by(Cycle.year.desc()).limit(1))
 
 
 def current(place_id: int) -> Cycle | None:
-    """Where what happens now belongs: the open cycle, though another is planned; between two, the newest."""
+    """Return a community's open cycle, or else its newest; None if it has none."""
     query = _of(place_id).order_by((Cycle.state == "open").desc(), Cycle.year.desc())
     return db.session.scalar(query.limit(1))
 
 
 def paying(place_id: int, year: int) -> Cycle | None:
-    """Whose reserve pays in a year: the `current` cycle, but not a later year's while an earlier one is open."""
+    """Return the cycle whose reserve pays for spending in `year`, or None.
+
+    Prefers open cycles, then cycles not later than `year`, then the newest.
+    """
     return db.session.scalar(select_paying(place_id, year))
 
 
 def select_paying(place_id: int, year: int) -> Select[Cycle]:
-    """`paying`, as part of another statement."""
+    """Build the query for the cycle whose reserve pays in `year` (see `paying`)."""
     first = ((Cycle.state == "open").desc(), Cycle.year > year, Cycle.year.desc())
     return _of(place_id).order_by(*first).limit(1)
 
 
 def asking(place_id: int, now: datetime) -> Cycle | None:
-    """Where a new proposal belongs: the open cycle that asks for ideas now, else the `current` one."""
+    """Return the cycle a new proposal belongs to: the open one accepting proposals, or else the current one, or
+    None.
+    """
     query = _of(place_id).join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
     query = query.order_by((Cycle.state == "open").desc(), asks(now).desc(), Cycle.year.desc())
     return db.session.scalar(query.limit(1))
 
 
 def asks(now: datetime) -> ColumnElement[bool]:
-    """That the window of a proposing `Phase` is open."""
+    """Return the SQL condition that a `Phase` is in progress at `now`."""
     return (Phase.starts_at <= now) & (Phase.ends_at > now)
 
 
 def binding(place_id: int) -> Cycle | None:
-    """The cycle whose rules bind a community: the open one, else the last that was.
+    """Return the cycle whose rules are in force: the open one, or else the last one opened, or None.
 
-    What is planned or dropped binds nobody: the council votes on it under the rules there are.
+    Planned and dropped cycles do not count: the council votes on them under the existing rules.
     """
     return db.session.scalars(*_binding(place_id)).first()
 
 
 def before(place_id: int | ScalarSelect[int], year: int) -> Cycle | None:
-    """The last cycle opened for an earlier year: what a year's rules are compared with."""
+    """Return the community's latest opened cycle before `year`, or None."""
     if isinstance(place_id, int):
         return db.session.scalars(*_before(place_id, year)).first()
     return db.session.scalar(_last_before(place_id, year))
 
 
 def _last_before(place_id: int | ScalarSelect[int], year: int) -> Select[Cycle]:
+    """Build the query for the community's latest opened cycle before `year`."""
     query = _of(place_id).where(Cycle.pack_hash.is_not(None), Cycle.year < year)
     return query.order_by(Cycle.year.desc()).limit(1)
 
@@ -112,7 +120,7 @@ _before = built_once(_last_before)
 
 
 def before_code(code: str) -> Cycle | None:
-    """The same, for a cycle's code: one statement."""
+    """Return the latest opened cycle preceding the cycle with this code, or None."""
     own = get_alias(SubjectRow, "own")
     community, year = (
         select(own.place_id).where(own.kind == "cycle", own.code == code),
@@ -122,45 +130,49 @@ def before_code(code: str) -> Cycle | None:
 
 
 def _of(place_id: int | ScalarSelect[int]) -> Select[Cycle]:
+    """Build the base query for a community's cycles."""
     return select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id).where(SubjectRow.place_id == place_id)
 
 
 @built_once
 def _binding(place_id: int) -> Select[Cycle]:
+    """Build the query for the community's open cycle, or else the last one opened."""
     query = _of(place_id).where(Cycle.pack_hash.is_not(None))
     return query.order_by((Cycle.state == "open").desc(), Cycle.year.desc()).limit(1)
 
 
 def pack_of(place_id: int) -> Pack:
-    """The rules in force in a community; before its first cycle opens, the default pack."""
+    """Return the rules in force in a community, or the default rules before its first cycle opens."""
     cycle = binding(place_id)
     return cycle.pack if cycle else Pack()
 
 
 def pack_for(subject: IsSubject) -> Pack:
-    """The rules that bind one subject: those of its own cycle once that is open, else the community's."""
+    """Return the rules of the subject's own cycle if it has been opened, otherwise the community's current rules."""
     own = by_id(subject.cycle_id) if subject.cycle_id is not None else None
     return own.pack if own is not None and own.pack_hash is not None else pack_of(subject.place_id)
 
 
 def of_subjects(ids: Sequence[int]) -> dict[int, Cycle]:
-    """The cycle of each of these subjects that has one which was opened."""
+    """Return each subject's cycle by subject id, omitting subjects without an opened cycle."""
     return {row[0]: row[1] for row in db.session.execute(*_of_subjects(ids))} if ids else {}
 
 
 @built_once
 def _of_subjects(ids: Sequence[int]) -> Executable:
+    """Build the query for (subject id, opened cycle) pairs."""
     query = select(SubjectRow.id, Cycle).select_from(SubjectRow).join(Cycle, Cycle.id == SubjectRow.cycle_id)
     return query.where(SubjectRow.id.in_(ids), Cycle.pack_hash.is_not(None))
 
 
 def without_one(place_ids: Sequence[int]) -> Sequence[Place]:
-    """Those communities in which no cycle is planned, moved or open."""
+    """Return those of the communities that have no planned, approved or open cycle."""
     return db.session.scalars(*_without_one(place_ids)).all()
 
 
 @built_once
 def _without_one(place_ids: Sequence[int]) -> Executable:
+    """Build the query for those communities that have no planned, approved or open cycle."""
     going = exists().where(
         SubjectRow.id == Cycle.id,
         SubjectRow.place_id == Place.id,
@@ -171,22 +183,25 @@ def _without_one(place_ids: Sequence[int]) -> Executable:
 
 
 def in_state(state: str) -> Sequence[Cycle]:
-    """Every cycle in a state."""
+    """Return all cycles in the given state."""
     return db.session.scalars(*_in_state(state)).all()
 
 
 @built_once
 def _in_state(state: str) -> Executable:
+    """Build the query for all cycles in the given state."""
     return select(Cycle).where(Cycle.state == state).order_by(Cycle.id)
 
 
 def past_proposing(now: datetime, waits: Sequence[ColumnElement[bool]]) -> Sequence[tuple[int, datetime]]:
-    """Open cycles whose proposing window is over and of which nothing `waits`; since when."""
+    """Return (id, end of proposing) for open cycles past their proposing window that match none of the `waits`
+    conditions.
+    """
     return [(row[0], row[1]) for row in db.session.execute(select_past_proposing(now, waits)) if row[1]]
 
 
 def select_past_proposing(now: Moment, waits: Sequence[ColumnElement[bool]]) -> Select[int, datetime | None]:
-    """The statement for it."""
+    """Build the query for open cycles past their proposing window that match none of the `waits` conditions."""
     return (
         select(Cycle.id, Phase.ends_at)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
@@ -196,17 +211,18 @@ def select_past_proposing(now: Moment, waits: Sequence[ColumnElement[bool]]) -> 
 
 
 def phases(cycle_id: int) -> dict[str, Phase]:
-    """A cycle's phases by name."""
+    """Return a cycle's phases by name."""
     return {row.name: row for row in db.session.scalars(*_phases(cycle_id))}
 
 
 @built_once
 def _phases(cycle_id: int) -> Select[Phase]:
+    """Build the query for a cycle's phases in date order."""
     return select(Phase).where(Phase.cycle_id == cycle_id).order_by(Phase.starts_at)
 
 
 class Staffed(NamedTuple):
-    """A place, whether it ever had a cycle, and an office held in it now or soon; None where none is."""
+    """An area with one current or upcoming term of office in it; `role` is None if it has no such term."""
 
     path: str
     code: str
@@ -214,18 +230,18 @@ class Staffed(NamedTuple):
     has_cycle: bool
     role: str | None
     from_on: date | None
-    """None where the term has begun."""
+    """None if the term has already begun."""
     until_on: date | None
-    """None where it does not end soon."""
+    """None if the term does not end soon."""
     speaker_id: int | None
-    """Of a firm's speaker, for whom no other holder of the role can act."""
+    """The person's id, for contractor representatives only: other holders of that role cannot replace them."""
     speaker: str | None
 
 
 def staffed(paths: Sequence[str], today: date) -> list[Staffed]:
-    """Which needed offices are held in these places, above and below them, by path: one statement.
+    """Return the current and upcoming terms of required roles in, above and below these areas, in one query.
 
-    With them the administrators, and the terms of those speakers of firms of whom one ends soon.
+    Includes administrators, and contractor representatives with a term that ends soon.
     """
     upper = sorted({one for path in paths for one in list_ancestor_paths(path)})
     return [Staffed(*row) for row in db.session.execute(*_staffed(paths, upper, today, today + WARNED))]
@@ -233,6 +249,9 @@ def staffed(paths: Sequence[str], today: date) -> list[Staffed]:
 
 @built_once
 def _staffed(below: Sequence[str], upper: Sequence[str], today: date, soon: date) -> Executable:
+    """Build the query for terms of office active between `today` and `soon`, in areas under `below` or listed in
+    `upper`.
+    """
     has_cycle = exists().where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
     term, other = RoleHolding, get_alias(RoleHolding, "ending")
     ending = select(other.person_id).where(other.until_on > today, other.until_on <= soon)

@@ -1,4 +1,4 @@
-"""The cycle's transition table and windows (C1–C3): pure."""
+"""The cycle's state machine, business-rule errors and pure date checks (C1–C3)."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ NEEDED = {
     "district": "district",
     "auditor": "district",
 }
-"""Offices that an administrator gives and some step waits for (invariant 14), with where each is usually held."""
+"""Staff roles that some step depends on (invariant 14), with the level at which each is normally held."""
 
 NO_CYCLE = Refusal("no_cycle", N_("没有这个年度。"), N_("请从社区主页选择年份。"), 404)
 CYCLE_EXISTS = Refusal("cycle_exists", N_("这个社区这一年度已经建好。"), N_("请打开已有的年度。"))
@@ -67,19 +67,19 @@ NOT_FINISHED = Refusal(
 
 
 LEAST_LEFT = timedelta(days=7)
-"""Where the rule pack's notice would leave less of the proposing window, the year's dates move."""
+"""If the rules' notice period would leave less than this of the proposing window, the cycle is postponed."""
 
 
 def days_late(planned: datetime, begins: datetime, zone: ZoneInfo) -> int:
-    """By how many local days something begins later than was planned; never below nought."""
+    """Return how many local days `begins` falls after `planned`, or 0 if it is not later."""
     return max(0, (begins.astimezone(zone).date() - planned.astimezone(zone).date()).days)
 
 
 def in_order(dates: list[datetime]) -> bool:
-    """Whether the phases' instants rise strictly."""
+    """Return whether the dates are strictly increasing."""
     return all(a < b for a, b in pairwise(dates))
 
 
 def window_open(starts_at: datetime, ends_at: datetime | None, now: datetime) -> bool:
-    """Whether a phase's half-open window holds `now`."""
+    """Return whether `now` is in [`starts_at`, `ends_at`); None means no end."""
     return starts_at <= now and (ends_at is None or now < ends_at)

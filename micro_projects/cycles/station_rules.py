@@ -1,8 +1,8 @@
-"""Where a cycle stands: which of its seven stations is today's, until when, and in which words. Pure.
+"""Pure logic that determines a cycle's current stage, its deadline and its status message.
 
-Stations: 0 提议 · 1 公开 · 2 商议 · 3 公开 · 4 决议 · 5 公开 · 6 实施; -1 before the first, 7 after the last. A station
-is left by what happened (a notice posted, its gate opened, a round frozen), never by a date alone: dates are
-earliest dates.
+Stages: 0 proposing, 1 notice D1, 2 deliberation, 3 notice D2, 4 vote, 5 notice D3, 6 delivery; -1 is before the
+first and 7 after the last. Events advance the stage (a notice is posted or released, a round is frozen). Dates
+alone never do, because they are earliest dates.
 """
 
 from __future__ import annotations
@@ -44,20 +44,20 @@ WORDS = {
     "executing": N_("入选的项目正在审定和实施，每一步都公开，居民监督员全程监督。"),
     "ended": N_("本年度的提案和项目都办完了，账也结清了。"),
 }
-"""What people read about today, by the reason a cycle stands where it does."""
+"""Status messages, keyed by `Standing.why`."""
 BY_COUNCIL = {
     "agreed": N_("拟交付表决的提案、价格和表决情况正在公示，有不同意见可以提异议。"),
     "preparing": N_("商议结果的公示已经结束，接下来由居民议事会逐项表决。"),
     "decided": N_("议事会的表决结果正在公示，有不同意见可以提异议。"),
 }
-"""Instead of those, where the council resolves."""
+"""Replacements for `WORDS` when the council decides instead of the residents."""
 NOTHING_BUILT = N_("本年度已经结束，没有立项，账也结清了。")
-"""Instead of ``ended``, where no project was born."""
+"""The replacement for ``ended`` when the cycle produced no project."""
 
 
 @dataclass(frozen=True, slots=True)
 class Posted:
-    """A notice that gates a station: its period, and how much of it was let go or is held."""
+    """A summary of a notice that holds up a stage: its period, released subjects and open objections."""
 
     kind: str
     posted_at: datetime
@@ -66,58 +66,58 @@ class Posted:
     released: int
     open_objections: int
     set_aside: int = 0
-    """Upheld objections against the whole of it."""
+    """The number of upheld objections against the notice as a whole."""
     on_ballot: int = 0
-    """Proposals of its cycle that are on the ballot now."""
+    """The number of the cycle's proposals currently on the ballot."""
     projects: int = 0
-    """Of its cycle; C1 alone tells it."""
+    """The cycle's number of projects; set only on the C1 notice."""
     days_owed: bool = False
-    """Its end has come, but an outage is about to move it."""
+    """Whether the period has ended but is about to be extended for an outage."""
     box_checked: bool = False
-    """A worker has checked the letter box for objections."""
+    """Whether a community worker has checked the physical objection box."""
 
     @property
     def passed(self) -> bool:
-        """Whether the first of its subjects went on."""
+        """Whether at least one of the notice's subjects has been released to the next step."""
         return self.released > 0
 
     def held(self, now: datetime) -> bool:
-        """Whether nothing may go on although the period is over, because objections are open."""
+        """Return whether the period is over but open objections still block every subject."""
         over = self.ends_at is not None and self.ends_at <= now
         return over and not self.passed and self.open_objections > 0
 
 
 @dataclass(frozen=True, slots=True)
 class Vote:
-    """The newest round of a cycle that is not void: `decided` once its result is adopted."""
+    """A summary of a cycle's newest non-void voting round; `decided` means its result was adopted."""
 
     decided: bool
     opens_at: datetime
     closes_at: datetime
     begun: bool = True
     keepers: bool = False
-    """It begins only once they hold its key."""
+    """Whether voting can start only once the key trustees hold their shares."""
     by_council: bool = False
     since: datetime | None = None
-    """When it came to stand as it does: a D3 before that is of a void round."""
+    """When the round entered its current state. An earlier D3 notice belongs to a void round."""
     days_owed: bool = False
     counted: bool = False
-    """Its result is public and awaits adoption."""
+    """Whether the result is public and awaits adoption."""
 
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """The answer: the station, a key of `WORDS`, and when today's part of it ends (if a date does)."""
+    """A cycle's position: its stage (`at`), a key of `WORDS` (`why`) and the current step's deadline, if any."""
 
     at: int
     why: str
     until: datetime | None = None
     left_out: tuple[int, ...] = ()
-    """Stations that an ended cycle never completed."""
+    """Stages that an ended cycle never completed."""
 
     @property
     def held(self) -> bool:
-        """Whether open objections keep the cycle here."""
+        """Whether open objections are blocking the cycle at this stage."""
         return self.why == "held"
 
 
@@ -127,7 +127,10 @@ Window = tuple[datetime, datetime | None]
 def standing(
     state: str, phases: Mapping[str, Window], notices: Sequence[Posted], vote: Vote | None, now: datetime
 ) -> Standing:
-    """Where a cycle in `state` stands. `notices` are its C1 and D1–D3, oldest first, supplements included."""
+    """Return the cycle's current stage, status and deadline.
+
+    `notices` are its C1 and D1–D3 notices, oldest first, including supplements.
+    """
     if state in ("planned", "moved", "dropped"):
         return Standing(BEFORE, state)
     if state == "ended":
@@ -144,6 +147,7 @@ def standing(
 
 
 def _left_out(notices: Sequence[Posted]) -> tuple[int, ...]:
+    """Return the stages an ended cycle never completed, judging by its notices and projects."""
     posted = {n.kind for n in notices}
     ended_by = {D1: "D1", DELIBERATE: "D2", D2: "D2", RESOLVE: "D3", D3: "D3"}
     missed = tuple(station for station, kind in ended_by.items() if kind not in posted)
@@ -151,11 +155,13 @@ def _left_out(notices: Sequence[Posted]) -> tuple[int, ...]:
 
 
 def gates(notices: Sequence[Posted], vote: Vote | None, now: datetime) -> dict[str, Posted]:
-    """Of each kind the notice that gates its station: the first that passed, else that runs, else the newest."""
+    """Return the notice that controls each stage, by kind: the first released, else the first running, else the
+    newest.
+    """
     found = {}
     for kind in {n.kind for n in notices}:
         alike = [n for n in notices if n.kind == kind and (kind != "D3" or _of_round(n, vote))]
-        # what was set aside is posted again; a D2 only once the council has deliberated anew
+        # An overturned notice is posted again; a D2 only after the council has deliberated again.
         alike = [n for n in alike if not n.set_aside] or ([] if kind == "D2" else alike[-1:])
         passed = [n for n in alike if n.passed]
         running = [n for n in alike if n.ends_at is not None and now < n.ends_at]
@@ -165,13 +171,17 @@ def gates(notices: Sequence[Posted], vote: Vote | None, now: datetime) -> dict[s
 
 
 def _of_round(result: Posted, vote: Vote | None) -> bool:
-    """Whether a D3 is of the round that stands; where all are void, whether it went on and nothing came back."""
+    """Return whether a D3 notice belongs to the current round.
+
+    If all rounds are void, return whether it was released and no proposal is back on the ballot.
+    """
     if vote is None:
         return result.passed and not result.on_ballot
     return vote.decided and (vote.since is None or result.posted_at >= vote.since)
 
 
 def _voting(vote: Vote, now: datetime) -> Standing:
+    """Return the cycle's position while its voting round is undecided."""
     if vote.by_council:
         return Standing(RESOLVE, "resolving")
     if vote.counted:
@@ -189,6 +199,9 @@ _NEXT = {D1: (DELIBERATE, "deliberating"), D2: (RESOLVE, "preparing"), D3: (EXEC
 
 
 def _behind(notice: Posted, station: int, words: str, now: datetime) -> Standing:
+    """Return the cycle's position given the controlling notice: the next stage if released, otherwise `station` and
+    why it waits.
+    """
     if notice.passed:
         return Standing(*_NEXT[station])
     if notice.held(now):
@@ -201,19 +214,22 @@ def _behind(notice: Posted, station: int, words: str, now: datetime) -> Standing
 
 
 def _proposing(window: Window, pack: Posted | None, now: datetime) -> Standing:
+    """Return the cycle's position up to the end of proposing. `pack` is the C1 notice of the cycle rules."""
     starts, ends = window
     if pack is not None and not pack.passed:
         return _behind(pack, BEFORE, "pack", now)
     if now < starts:
         return Standing(BEFORE, "soon", starts)
     if ends is None or now < ends:
-        held = pack is not None and pack.open_objections  # a letter found late
+        held = pack is not None and pack.open_objections  # a paper objection found late
         return Standing(PROPOSE, "held") if held else Standing(PROPOSE, "proposing", ends)
     return Standing(PROPOSE, "screening")
 
 
 def days_left(until: datetime | None, now: datetime, zone: ZoneInfo) -> int | None:
-    """Whole local days until the last day: 0 means that it is today."""
+    """Return the local days left before the deadline's last day (0 means today), or None if there is none or it has
+    passed.
+    """
     if until is None or until <= now:
         return None
     last = (until - timedelta.resolution).astimezone(zone).date()

@@ -1,4 +1,4 @@
-"""What everybody on the roll is told of a cycle: that ideas are asked for, and that the time for them ends soon."""
+"""The scheduled job that notifies residents when proposing starts and shortly before it ends."""
 
 from __future__ import annotations
 
@@ -30,7 +30,10 @@ SOON = timedelta(days=3)
 
 
 def _untold(now: Moment) -> Select[Phase]:
+    """Build the query for running proposing phases whose start or closing reminder has not been announced."""
+
     def told(occasion: str) -> Exists:
+        """Return the SQL condition that this occasion was already announced for the phase's cycle."""
         return exists().where(Announcement.key == cast(Phase.cycle_id, Text) + f"-{occasion}")
 
     ends_soon = (Phase.ends_at <= now + SOON) & ~told("proposing-ends")
@@ -41,12 +44,12 @@ def _untold(now: Moment) -> Select[Phase]:
         .where(Cycle.state == "open", Phase.name == "proposing", Phase.starts_at <= now, Phase.ends_at > now)
         .where(
             case((untold, cycle_hooks.select_rule_pack_released()), else_=false())
-        )  # the notices are read last
+        )  # evaluate the costly notice check last
     )
 
 
 def proposing(now: datetime) -> Iterator[Due]:
-    """Open cycles whose residents were not told yet that ideas are asked for, or soon no longer."""
+    """Yield a due job for each pending announcement that proposing has started or ends soon."""
     open_ = db.session.scalars(_untold(now)).all()
     due = {f"{one.cycle_id}-proposing-began": one.starts_at for one in open_}
     due |= {
@@ -59,7 +62,7 @@ def proposing(now: datetime) -> Iterator[Due]:
 
 
 def tell(due: Due, now: datetime) -> None:
-    """Tell everybody on the roll."""
+    """Announce to everyone on the roll that proposing has started or ends soon."""
     cycle_id, _, occasion = due.key.partition("-")
     cycle = queries.by_id(int(cycle_id))
     until = queries.phases(cycle.id)["proposing"].ends_at

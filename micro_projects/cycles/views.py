@@ -1,4 +1,4 @@
-"""Planning a cycle and opening it (C1). Its own page is of `front`, which knows every package."""
+"""Views for planning and opening a cycle (C1). The cycle's own page is in `front`."""
 
 from __future__ import annotations
 
@@ -26,19 +26,20 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/c/<place>/cycles/new")
 @allow("cycle.plan")
 def plan(place: str) -> Any:
-    """The form for the first year to propose in that has no cycle: last year's rules, else the default."""
+    """Show the planning form for the next year without a cycle, prefilled with the previous or default rules."""
     community = _own(place)
     return _form(_begun(community), community)
 
 
 def _own(place: str) -> Place:
+    """Return the community with this code. Raises `Refused` if the current user may not plan its cycles."""
     community = places.community(place)
     require(may(get_actor(), "cycle.plan", community.id, community.path), NOT_ALLOWED)
     return community
 
 
 def _begun(community: Place) -> PlanCycle:
-    """The form with what it begins with (what the council refused, else last year's), and over that what was typed."""
+    """Build the planning form, prefilled from the rejected or previous cycle and overlaid with any submitted data."""
     today = now().astimezone(ZONE).date()
     taken = {c.year for c in queries.of_place(community.id) if c.state != "dropped"}
     year = next(one for one in count((today + LEAD).year) if one not in taken)
@@ -47,6 +48,7 @@ def _begun(community: Place) -> PlanCycle:
 
 
 def _form(form: PlanCycle, community: Place, extra: Sequence[str] = ()) -> str:
+    """Render the planning page; `extra` holds form-level error messages."""
     before = queries.before(community.id, form.year.data) if form.year.data in YEARS else None
     return render_template(
         "cycles/plan.html",
@@ -61,7 +63,7 @@ def _form(form: PlanCycle, community: Place, extra: Sequence[str] = ()) -> str:
 @bp.post("/c/<place>/cycles/new")
 @allow("cycle.plan")
 def plan_post(place: str) -> Any:
-    """First what would be published; once that is confirmed, the cycle waits for the council's motion."""
+    """Validate the plan and show a preview; once confirmed, create the cycle and redirect to it."""
     community = _own(place)
     form = _begun(community)
     if not form.validate() or form.take(pack_rules.faults(form.pack())):
@@ -81,6 +83,7 @@ def plan_post(place: str) -> Any:
 
 
 def _preview(form: PlanCycle, community: Place) -> str:
+    """Render the preview of the planned cycle, highlighting changed rules."""
     pack, before = form.pack(), queries.before(community.id, form.year.data)
     return render_template(
         "cycles/preview.html",
@@ -95,7 +98,7 @@ def _preview(form: PlanCycle, community: Place) -> str:
 @bp.get("/c/<place>/<int:year>/open")
 @allow("cycle.open")
 def opening(place: str, year: int) -> Any:
-    """What opening will publish, for the officer."""
+    """Show the officer the rules and dates that opening the cycle will publish."""
     community, cycle = places.community(place), queries.cycle(place, year)
     before = queries.before(community.id, year)
     require(may(get_actor(), "cycle.open", cycle.place_id, cycle.path), NOT_ALLOWED)
@@ -113,7 +116,7 @@ def opening(place: str, year: int) -> Any:
 @bp.post("/c/<place>/<int:year>/open")
 @allow("cycle.open")
 def open_cycle(place: str, year: int) -> Any:
-    """Open it: the pack is frozen and goes on notice."""
+    """Open the cycle, which freezes its rules and posts them for public notice, then redirect to it."""
     cycle = queries.cycle(place, year)
     with publish() as at:
         actions.open_cycle(get_actor(), cycle, at)

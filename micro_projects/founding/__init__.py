@@ -1,1 +1,5 @@
-"""A district's first day, and whoever comes later: places, offices and seats from one workbook, in one act."""
+"""Initial setup: creates a district's areas, staff roles and council seats from a workbook, and adds to them later.
+
+Also imports public holidays. `sheets.py` and `reading.py` turn the workbook into a `Plan`; start with `actions.py`,
+which applies it.
+"""

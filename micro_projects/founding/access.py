@@ -1,4 +1,4 @@
-"""Who may found and add: the first time whoever has the terminal's code, later an administrator."""
+"""Permissions for setup: initially anyone with the code printed in the terminal, later administrators."""
 
 from micro_projects.web.access import ANYONE, role
 

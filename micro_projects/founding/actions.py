@@ -1,4 +1,4 @@
-"""A district founded in one act, and what is added to it later in the same way."""
+"""Commands that set up a district and add to it later."""
 
 from __future__ import annotations
 
@@ -37,18 +37,20 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 
 YEARS = 3
-"""How many years the first edition of the calendar covers, from this one on."""
+"""The number of years in the initial calendar, starting with the current one."""
 
 
 class Founded(NamedTuple):
-    """What was founded, and who administers it."""
+    """The new district and its first administrator's person id."""
 
     district: Place
     administrator: int
 
 
 def found(plan: Plan, now: datetime) -> Founded:
-    """Found a district: places, calendar, the first administrator, the public log, offices, seats."""
+    """Set up a district from the plan: areas, calendar, first administrator, public log, staff roles and council
+    seats. Raises `Refused` if a district exists, or the plan has faults or no administrator.
+    """
     require(not queries.is_founded(), rules.ALREADY)
     require(not plan.faults, rules.WRONG_WORKBOOK, count=len(plan.faults))
     first = there(next(iter(plan.administrators(now.astimezone(ZONE).date())), None), rules.NO_ADMINISTRATOR)
@@ -72,23 +74,27 @@ def found(plan: Plan, now: datetime) -> Founded:
 
 
 def found_with_account(plan: Plan, login: str, password_hash: str, now: datetime) -> Account:
-    """Found a district whose administrator is here and chose a password."""
+    """Set up a district from the plan, then create and return its first administrator's account."""
     made = found(plan, now)
     first = db.session.get_one(Person, made.administrator)
     return people_actions.make_account(CLOCK_ACTOR, made.district.id, first, login, password_hash, now)
 
 
 def add_rest(rest: Plan, administrator: int) -> None:
-    """What follows the first act of a large founding; broken off, the administrator brings the workbook once more."""
+    """Apply the remainder of a large setup plan as the administrator.
+
+    If interrupted, uploading the workbook again resumes it.
+    """
     if rest.changes:
         by = there(people.actor(administrator, time_now()), rules.NO_ADMINISTRATOR)
         add_in_turns(rest, partial(add, by))
 
 
 def add_in_turns(plan: Plan, write: Callable[[Plan, datetime], None]) -> None:
-    """Add what is new in a workbook by one short act after the other; nothing when any of it would be refused.
+    """Apply a plan by calling `write` for each part in its own short transaction. Raises `Refused` first if the
+    plan has faults or nothing new.
 
-    Broken off, it goes on with the same workbook: what is there already is not made twice.
+    If interrupted, it can be resumed from the same workbook without creating duplicates.
     """
     there(queries.district(), rules.NOT_FOUNDED)
     require(not plan.faults, rules.WRONG_WORKBOOK, count=len(plan.faults))
@@ -99,14 +105,17 @@ def add_in_turns(plan: Plan, write: Callable[[Plan, datetime], None]) -> None:
 
 
 def add(by: Actor, plan: Plan, now: datetime) -> None:
-    """An administrator adds what is new in a workbook: places, offices, seats. All or nothing."""
+    """Add a plan's new areas, staff roles and seats to the district, after checking that `by` is an administrator."""
     district = there(queries.district(), rules.NOT_FOUNDED)
     permit(by, "founding.add", district.id, district.path)
     add_for(by, plan, now)
 
 
 def add_for(by: Actor, plan: Plan, now: datetime) -> None:
-    """What `add` does; the operator's command line does it too."""
+    """Add a plan's new areas, contact details, staff roles and seats without the ``founding.add`` check.
+
+    The CLI calls this directly.
+    """
     district = there(queries.district(), rules.NOT_FOUNDED)
     require(not plan.faults, rules.WRONG_WORKBOOK, count=len(plan.faults))
     require(plan.changes, rules.NOTHING_NEW)
@@ -127,7 +136,7 @@ def add_for(by: Actor, plan: Plan, now: datetime) -> None:
 def add_places(
     by: Actor, new: Iterable[NewPlace], existing: dict[Key, Place], now: datetime
 ) -> dict[Key, Place]:
-    """The new places, top first, below those that exist; all of them by their key."""
+    """Create the `new` areas, parents first, and return them together with `existing`, by key."""
     every = dict(existing)
     for one in new:
         every[one.key] = place_actions.add_place(
@@ -145,14 +154,14 @@ def add_places(
 
 
 def begin_calendar(years: Iterable[int], now: datetime) -> None:
-    """The first edition of the calendar: what is announced, and a marked stand-in for the rest."""
+    """Import the initial working-day calendar for these years, marking unannounced years as provisional."""
     place_actions.import_calendar(
         CLOCK_ACTOR, (place_actions.DayLine(*row) for row in calendar_rows(years)), now
     )
 
 
 def bring_holidays(by: Actor, days: Iterable[Day], now: datetime) -> None:
-    """A year's holidays as they were announced: a new edition of the calendar."""
+    """Import `days` as a new version of the working-day calendar."""
     district = there(queries.district(), rules.NOT_FOUNDED)
     permit(by, "places.import_calendar", district.id, district.path)
     lines = [place_actions.DayLine(d.on, d.working, d.name, d.source, d.provisional) for d in days]
@@ -160,13 +169,13 @@ def bring_holidays(by: Actor, days: Iterable[Day], now: datetime) -> None:
 
 
 def begin_disclosing(district: Place, now: datetime) -> None:
-    """The district's public log begins, with how things stand; its first key is made when it is signed."""
+    """Start the district's public log and publish its current state. The signing key is created at first signing."""
     begin_log(district.code, urlsplit(current_app.extensions["settings"].base_url).netloc, now)
     standing.begin(district, now)
 
 
 class _People:
-    """Everybody of a plan: who is known stays one person, the others are made when first met."""
+    """Resolves a plan's people to person ids, reusing existing records and creating the rest on first use."""
 
     def __init__(self, by: Actor, plan: Plan, now: datetime) -> None:
         self.by, self.now = by, now
@@ -177,10 +186,14 @@ class _People:
             if person
         }
         self._rows: dict[int, Person] = {}
-        """Held here, so that the session need not read them again for each disclosure."""
+        """References that keep the rows in the session's identity map, so that they are not reloaded for each log
+        entry.
+        """
 
     def id_of(self, who: Human) -> int:
-        """The person's id; whoever takes an office is named in full."""
+        """Return the person's id, creating the person if needed, and make their full name public as an office
+        holder.
+        """
         if (known := self._ids.get(who.same)) is None:
             person = people_actions.add_person(
                 self.by, who.name, self.now, in_full=True, national_id=who.national_id, phone=who.phone
@@ -197,6 +210,7 @@ class _People:
 def _appoint(
     by: Actor, offices: Iterable[Office], where: dict[Key, Place], known: _People, now: datetime
 ) -> None:
+    """Create a role holding for each office in the plan."""
     for one in offices:
         person = known.id_of(one.who)
         people_actions.add_role_holding(
@@ -205,6 +219,10 @@ def _appoint(
 
 
 def _seat(by: Actor, new: Sequence[Member], where: dict[Key, Place], known: _People, now: datetime) -> None:
+    """Seat the plan's council members, creating missing seats.
+
+    Raises `Refused` if an existing seat is unavailable.
+    """
     there = queries.seats({where[one.community].id for one in new})
     for one in new:
         place = where[one.community]

@@ -1,4 +1,4 @@
-"""The blueprint: its views are in several files."""
+"""The package's blueprint. Routes are in the ``*views.py`` modules."""
 
 from flask import Blueprint
 

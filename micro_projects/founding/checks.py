@@ -1,4 +1,4 @@
-"""Whether there is a district at all, whether it keeps an administrator, and whether it knows the holidays."""
+"""Health checks that a district exists and has an administrator and holiday data."""
 
 from __future__ import annotations
 
@@ -26,19 +26,24 @@ NO_ADMINISTRATOR = (
 
 
 def founded() -> Iterator[Finding]:
-    """An empty database is named: it may be the wrong one."""
+    """Yield a finding if there is no district, which may mean the wrong database is configured."""
     if not queries.is_founded():
         yield Finding("founded", UNFOUNDED)
 
 
 def holidays() -> Iterator[Finding]:
-    """Without a year's holidays a notice's days run through them."""
+    """Yield a finding for each year whose holidays are missing, since notice periods would count them as working
+    days.
+    """
     for year in queries.holidays_missing(now()) if queries.is_founded() else ():
         yield Finding("holidays", HOLIDAYS_MISSING.format(year=year))
 
 
 def administrator() -> Iterator[Finding]:
-    """Once the term of the district's last one has run out, its roles are given by a command alone."""
+    """Yield a finding if the district has, or will soon have, no administrator.
+
+    Roles can then be granted only from the CLI.
+    """
     terms, today = office_queries.administrators_terms(), now().astimezone(ZONE).date()
     if terms and (day := first_day_unheld(terms, today)):
         yield Finding(

@@ -1,4 +1,4 @@
-"""``found``: a district, or what is added to it, from the workbook an office has."""
+"""The ``found`` command: set up or extend a district from a workbook."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ from micro_projects.web.transactions import begin_write
 def found_command(
     file: Path | None, empty: Path | None, yes: bool, district: str, term: str, columns: tuple[str, ...]
 ) -> None:
-    """Found a district from a workbook (XLSX, XLS, ODS, CSV), or add what is new in it: places, staff, council."""
+    """Set up a district, or add areas, staff and council members, from a workbook (XLSX, XLS, ODS, CSV)."""
     if empty is not None:
         empty.write_bytes(template())
         click.echo(str(empty))
@@ -68,6 +68,10 @@ def found_command(
 
 
 def _show(plan: Plan, there: int) -> None:
+    """Print what the plan would create, with its warnings and errors.
+
+    `there` is the number of roles and seats that already exist.
+    """
     for name, value in telling.made(plan):
         click.echo(f"{name}  {value}")
     if there:
@@ -88,6 +92,7 @@ def _show(plan: Plan, there: int) -> None:
 
 
 def _found(plan: Plan) -> None:
+    """Set up the district from the plan and print the administrator's one-time activation code."""
     first, rest = plan.begun(now().astimezone(ZONE).date())
     with begin_write() as at:
         made = actions.found(first, at)

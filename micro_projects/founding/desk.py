@@ -1,4 +1,4 @@
-"""An administrator's first days, in the order in which they are done: holidays, accounts, rolls, first cycles."""
+"""An administrator's setup tasks, in order: holidays, accounts, rolls and first cycles."""
 
 from __future__ import annotations
 
@@ -20,13 +20,14 @@ OTHERS = N_("另有%(count)s个社区也还没有")
 
 
 def items(actor: Actor, now: datetime) -> list[DeskItem]:
-    """What a district still lacks: three statements."""
+    """Return an administrator's outstanding setup tasks; empty for anyone else."""
     top = min((h.path for h in actor.holdings if h.role == "admin"), key=len, default="")
     if not top:
         return []
     code = top.rstrip("/").rpartition("/")[2]
     made = []
-    for year in queries.holidays_missing(now) if top == f"{code}/" else ():  # the calendar is the district's
+    # only district administrators manage the calendar
+    for year in queries.holidays_missing(now) if top == f"{code}/" else ():
         made.append(DeskItem(HOLIDAYS, "founding.holidays", {}, None, {"year": str(year)}))
     if waiting := activation.officials_without_code(top, now):
         made.append(DeskItem(ACCOUNTS, "people.slips", {"place": code}, None, {"count": str(waiting)}))
@@ -37,7 +38,7 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _of(what: str, endpoint: str, communities: Iterable[Begun]) -> list[DeskItem]:
-    """A line for each of the first communities, and one that says how many more there are."""
+    """Return a task for each of the first `rules.SHOWN` communities, plus one that counts the rest."""
     every = list(communities)
     shown = [
         DeskItem(what, endpoint, {"place": one.code}, None, {"place": one.name})

@@ -1,4 +1,4 @@
-"""Forms of the first day, and of whoever comes later: shape only."""
+"""Forms for initial setup, later additions and holiday import."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from micro_projects.web.forms import FileOrRows, Form, at_most, pasted_rows, req
 
 
 class Open(Form):
-    """The code that the terminal printed."""
+    """The form for the setup code printed in the terminal."""
 
     code = StringField(
         _l("初始化码"),
@@ -30,7 +30,7 @@ class Open(Form):
 
 
 class Bring(Form):
-    """A workbook; the one brought before stays until another is chosen."""
+    """The workbook upload form. `token` refers to the previous upload, which is used until another file is chosen."""
 
     file = FileField(
         _l("表格文件"),
@@ -50,7 +50,7 @@ class Bring(Form):
 
 
 class Typed(Form):
-    """The smallest beginning: one community, and who administers the district."""
+    """The form for a minimal setup without a workbook: one community and the administrator."""
 
     district = StringField(_l("区"), [required(), at_most(40)])
     subdistrict = StringField(_l("街道"), [required(), at_most(40)])
@@ -67,7 +67,7 @@ class Typed(Form):
 
 
 class Found(Form):
-    """The first administrator's own account, and the press that founds."""
+    """The form that confirms setup and chooses the first administrator's login and password."""
 
     token = HiddenField()
     district = HiddenField()
@@ -82,7 +82,7 @@ class Found(Form):
 
 
 class Add(Form):
-    """The press that adds."""
+    """The form that confirms additions from a workbook."""
 
     token = HiddenField()
     term = HiddenField()
@@ -90,7 +90,7 @@ class Add(Form):
 
 
 class Holidays(Form):
-    """The State Council's notice, as it is published."""
+    """The form for pasting the State Council's holiday notice."""
 
     year = IntegerField(_l("年份"), [InputRequired(_l("请填写年份。")), NumberRange(2020, 2199)])
     text = TextAreaField(
@@ -103,7 +103,7 @@ class Holidays(Form):
 
 
 class CalendarFile(Form):
-    """The same as a table."""
+    """The form for uploading holidays as a table."""
 
     file = FileField(
         _l("表格文件"),

@@ -1,6 +1,6 @@
-"""The holidays of a year, once they are announced: the notice pasted, or a table brought; then one press.
+"""Views for importing holidays from a pasted notice or a table.
 
-Both show first what would change in the calendar, and what enters the public log.
+Both preview the calendar changes and public log entries before saving.
 """
 
 from __future__ import annotations
@@ -37,14 +37,14 @@ from micro_projects.web.import_feedback import (
 from micro_projects.web.preview import SEEN, Unseen, publish
 
 MOST_FAULTS = 100
-"""How many bad lines a page shows; the file is refused whole either way."""
+"""The maximum number of invalid rows listed. Any invalid row rejects the whole file."""
 _KEPT = "calendar"
 
 
 @bp.get("/people/holidays")
 @allow("places.import_calendar")
 def holidays() -> Any:
-    """Paste the notice or choose a table; the first year that lacks its holidays is offered."""
+    """Show the forms for pasting a holiday notice or uploading a calendar table."""
     return _choosing()
 
 
@@ -56,6 +56,7 @@ def _choosing(
     asked: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
+    """Render the holiday import page with any errors, defaulting to the first year that lacks holidays."""
     this_year = now().astimezone(ZONE).year
     provisional = [one.year for one in places.calendar_years() if one.provisional and one.year >= this_year]
     year, *_ = [*queries.holidays_missing(now()), *provisional, this_year]
@@ -74,7 +75,7 @@ def _choosing(
 @bp.get("/people/holidays/calendar.csv")
 @allow("places.import_calendar")
 def calendar_sample() -> Response:
-    """The calendar in force from this year on: a sample, and what one changes a day in."""
+    """Send the current calendar, from this year on, as a CSV to edit and upload again."""
     standing = places.standing_calendar()
     from_now = [day for on, day in sorted(standing.days.items()) if on.year >= now().astimezone(ZONE).year]
     answer = Response("\ufeff" + calendar_file.written(from_now), mimetype="text/csv")
@@ -85,7 +86,9 @@ def calendar_sample() -> Response:
 @bp.post("/people/holidays")
 @allow("places.import_calendar")
 def bring_holidays() -> Any:
-    """The notice: it has all of a year's holidays, and maybe some days of the December before."""
+    """Preview or import a pasted notice, which gives one year's holidays and possibly days of the previous
+    December.
+    """
     form = Holidays()
     try:
         require(form.validate(), FORM_INCOMPLETE)
@@ -100,7 +103,10 @@ def bring_holidays() -> Any:
 @bp.post("/people/holidays/table")
 @allow("places.import_calendar")
 def bring_calendar() -> Any:
-    """A table: the days it names change, others stay, unless it is said to hold whole years."""
+    """Preview or import a calendar table.
+
+    Only the listed days change, unless `whole` says it replaces entire years.
+    """
     form, said, whole = CalendarFile(), read_column_choices(CALENDAR), "whole" in request.form
     if "token" not in request.form and not form.validate():
         return _choosing(table=form), 422
@@ -131,9 +137,10 @@ def _taken_over(
     brought: ImportPreview | None = None,
     partly: Sequence[int] = (),
 ) -> Any:
-    """A new edition of the calendar, once it was shown what it changes. `fields` bring the same days again.
+    """Render a preview of the calendar changes or, once it is confirmed, import them and redirect.
 
-    An edition made meanwhile has another number than was shown, so nothing of it is lost.
+    `fields` are the hidden fields that resubmit the same days. If the calendar changed in between, the preview is
+    shown again.
     """
     standing = places.standing_calendar()
     changes = calendar_file.laid_over(days, standing, whole_years=whole, partly=partly)

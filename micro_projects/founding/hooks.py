@@ -1,4 +1,4 @@
-"""What founding answers: the lines of an administrator's desk."""
+"""Hook implementations for setup: the administrator's tasks."""
 
 from __future__ import annotations
 

@@ -15,7 +15,10 @@ from micro_projects.web.formatting import ZONE
 
 
 def find_addable_years(now: datetime) -> Iterator[Due]:
-    """Due since before the year began, so that notices are extended before any of them is released."""
+    """Yield a due job for each missing year that the `holidays` package can supply.
+
+    It is backdated so that notices are extended before any is released.
+    """
     missing = queries.holidays_missing(now)
     for year in missing if missing and queries.is_founded() else ():
         if calendar_source.is_announced(year) and calendar_source.complete_year(
@@ -25,7 +28,7 @@ def find_addable_years(now: datetime) -> Iterator[Due]:
 
 
 def add_holidays(due: Due, now: datetime) -> None:
-    """Disclose a new version of the calendar, as an administrator's import would."""
+    """Add the due year's holidays and publish the new calendar version, as an administrator's import would."""
     days = calendar_source.complete_year(int(due.key), places.standing_calendar())
     require_due(days)
     lines = [

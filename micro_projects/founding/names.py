@@ -1,4 +1,4 @@
-"""What a place is called beside its Chinese name: a short code for addresses, and English for the English pages."""
+"""Generation of an area's short URL code and English name from its Chinese name."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _ENGLISH = {
 
 
 def code(level: str, name: str, above: str, taken: Container[str]) -> str:
-    """A code nobody has: LJ for 临江区, WJ-LY for 柳荫社区 in WJ, WJ-LY-G1 for its 第1网格."""  # zh only
+    """Return an area code not in `taken`: LJ for 临江区, WJ-LY for 柳荫社区 under WJ, WJ-LY-G1 for its 第1网格."""  # zh only
     if level == "grid":
         number = re.search(r"\d+", usual(level, name))
         first = f"{above}-G{int(number[0])}" if number else f"{above}-G{_letters(name)}"
@@ -32,13 +32,14 @@ def code(level: str, name: str, above: str, taken: Container[str]) -> str:
 
 
 def _syllables(name: str) -> list[str]:
-    from pypinyin import lazy_pinyin  # read when a place is founded, not when the program starts
+    """Return the name's pinyin syllables."""
+    from pypinyin import lazy_pinyin  # imported lazily to keep start-up fast
 
     return lazy_pinyin(name)
 
 
 def _letters(name: str) -> str:
-    """At least two capital letters: the first of each syllable, or the beginning of the only one."""
+    """Return the name's upper-case pinyin initials, at least two letters long."""
     syllables = [re.sub("[^A-Z0-9]", "", s.upper()) for s in _syllables(name)]
     syllables = [s for s in syllables if s] or ["XX"]
     letters = "".join(s[0] for s in syllables) if len(syllables) > 1 else syllables[0][:2]
@@ -46,7 +47,7 @@ def _letters(name: str) -> str:
 
 
 def english(level: str, name: str) -> str:
-    """What the English pages say: Linjiang District, Grid 1."""
+    """Return an area's English name, such as "Linjiang District" or "Grid 1"."""
     own = bare(level, name)
     number = re.search(r"\d+", own) or re.search(r"\d+", usual(level, own))
     if level == "grid" and number:

@@ -1,4 +1,7 @@
-"""The code that opens the first page: printed once by `serve`, kept as its hash beside the keys, gone once founded."""
+"""The setup code that protects the first-run page.
+
+`serve` prints it; only its hash is stored, until setup is done.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ _OPENED = "founding"
 
 
 def new_code() -> str:
-    """A fresh code, in groups for reading; an earlier one serves no more."""
+    """Generate a setup code, store its hash in place of any earlier one, and return it grouped for display."""
     code = base32.generate_code(rules.LENGTH)
     path = current_app.extensions["settings"].common / _FILE
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
@@ -33,14 +36,17 @@ def new_code() -> str:
 
 
 def invitation(address: str) -> str:
-    """What the terminal says while there is no district: where to go, with which code."""
+    """Generate a new setup code and return the terminal message that gives it and the setup URL."""
     return str(
         _("这里还没有辖区。打开 %(url)s，输入初始化码 %(code)s", url=f"{address}/start", code=new_code())
     )
 
 
 def typed(code: str, address: str) -> None:
-    """Open the page for this browser; refused, and counted, when it is another code."""
+    """Check a typed setup code and authorise this browser session.
+
+    Raises `Refused` if it is wrong; wrong attempts are rate-limited by client `address`.
+    """
     plain = base32.normalize_code(code)
     require(base32.is_valid_code(plain, rules.LENGTH), rules.MISTYPED, length=rules.LENGTH)
     if not hmac.compare_digest(_hash(plain), _kept()):
@@ -54,25 +60,28 @@ def typed(code: str, address: str) -> None:
 
 
 def is_open() -> bool:
-    """Whether this browser typed the code that is in force."""
+    """Return whether this browser session has entered the current setup code."""
     kept = _kept()
     return bool(kept) and hmac.compare_digest(str(session.get(_OPENED, "")), kept)
 
 
 def close() -> None:
-    """The district is founded: the page opens no more."""
+    """Delete the setup code and this session's authorisation once setup is done."""
     session.pop(_OPENED, None)
     (current_app.extensions["settings"].common / _FILE).unlink(missing_ok=True)
 
 
 def _wait(key: bytes, at: datetime) -> int:
+    """Return the minutes that the rate limit still blocks `key`; 0 if it does not."""
     return compute_wait_minutes(people.attempts([key], at - WINDOW), at)
 
 
 def _hash(code: str) -> str:
+    """Return the SHA-256 hex digest under which a setup code is stored."""
     return hashlib.sha256(f"founding {code}".encode()).hexdigest()
 
 
 def _kept() -> str:
+    """Return the stored hash of the setup code, or an empty string."""
     path = current_app.extensions["settings"].common / _FILE
     return str(path.read_text(encoding="utf-8")) if path.is_file() else ""

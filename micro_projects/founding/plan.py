@@ -1,4 +1,4 @@
-"""What would be founded, read from rows: places, offices with terms, council seats. Pure; nothing is written here."""
+"""The setup plan: the areas, staff roles and council seats that a workbook would create. Pure data."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """One row of a sheet, as the spreadsheet counts it, its cells by column."""
+    """A workbook row: sheet name, row number and cells by column key."""
 
     sheet: str
     line: int
@@ -26,7 +26,7 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class Remark:
-    """A sentence about a row, or about everything (`line` 0)."""
+    """A message about one row, or about the whole file if `line` is 0."""
 
     sheet: str
     line: int
@@ -36,7 +36,7 @@ class Remark:
 
 @dataclass(frozen=True, slots=True)
 class NewPlace:
-    """A place that is not there yet."""
+    """An area to be created."""
 
     key: Key
     code: str
@@ -46,18 +46,18 @@ class NewPlace:
 
     @property
     def level(self) -> str:
-        """Which of the four levels."""
+        """The area's level: district, subdistrict, community or grid."""
         return LEVELS[len(self.key) - 1]
 
     @property
     def name(self) -> str:
-        """Its own name."""
+        """The area's own name, without its parents'."""
         return self.key[-1]
 
 
 @dataclass(frozen=True, slots=True)
 class Human:
-    """Somebody in an office. The same number, or else the same name and telephone, is the same person."""
+    """A person listed in the workbook, identified by national id or else by name and phone."""
 
     name: str
     national_id: str
@@ -65,28 +65,28 @@ class Human:
 
     @property
     def same(self) -> tuple[str, ...]:
-        """What tells this person from others."""
+        """The identity key: the national id, or else name and phone."""
         return (self.national_id,) if self.national_id else (self.name, self.phone)
 
 
 @dataclass(frozen=True, slots=True)
 class Office:
-    """A role in a place for a term."""
+    """A person's staff role in an area for a term."""
 
     who: Human
     role: str
     title: str
-    """As the file says it."""
+    """The job title as written in the file."""
     place: Key
     from_on: date
     until_on: date | None
     dated: bool = True
-    """Whether the file says that first day; else it is the day on which the file is brought."""
+    """Whether the file gave the start date; otherwise it is the day of the import."""
 
 
 @dataclass(frozen=True, slots=True)
 class Member:
-    """A seat on a community's council, and who sits on it."""
+    """A council seat and its holder."""
 
     who: Human
     community: Key
@@ -101,49 +101,52 @@ class Member:
 
 
 AT_ONCE = 200
-"""So many places, offices and seats are founded in one act; more by a chain of acts, the administrator first."""
+"""The most areas, roles and seats created in one transaction. Larger plans use several, the administrator first."""
 TURN = 1
-"""How many places, offices or seats one act adds: everybody else waits for some tens of milliseconds."""
+"""The items added per transaction, so that the write lock is held for only tens of milliseconds."""
 
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """Everything one file would found. While there is a fault nothing is."""
+    """Everything a workbook would create. A plan with faults is never applied."""
 
     district: Key
     places: Sequence[NewPlace] = ()
     offices: Sequence[Office] = ()
     members: Sequence[Member] = ()
     taken_as: Sequence[Remark] = ()
-    """How words and gaps were understood."""
+    """Notes on how wording and omissions were interpreted."""
     left_out: Sequence[Remark] = ()
-    """What has no place here, and where it belongs."""
+    """Notes on content that was not imported, and where to enter it instead."""
     faults: Sequence[Remark] = ()
     lists: Sequence[Listed] = ()
-    """The lists that it was read from."""
+    """The tables the plan was read from."""
     unread: Sequence[str] = ()
-    """Headings that nobody knows."""
+    """Unrecognised column headings."""
     contacts: Sequence[NewPlace] = ()
-    """Communities that are there, with the address and telephone that the file gives them."""
+    """Existing communities, with the address and phone given in the file."""
     conflicts: Sequence[Conflict] = ()
     """Incompatible roles that somebody would hold; a warning, not a fault."""
 
     @property
     def changes(self) -> bool:
-        """Whether anything would be written."""
+        """Whether applying the plan would write anything."""
         return bool(self.places or self.contacts or self.offices or self.members)
 
     def humans(self) -> Collection[Human]:
-        """Everybody who holds something, each once."""
+        """Return the distinct people who get a role or seat."""
         every = [one.who for one in self.offices] + [one.who for one in self.members]
         return {who.same: who for who in every}.values()
 
     def of_level(self, level: str) -> list[NewPlace]:
-        """The new places of a level."""
+        """Return the new areas of one level."""
         return [place for place in self.places if place.level == level]
 
     def begun(self, today: date, at_once: int = AT_ONCE) -> tuple[Plan, Plan]:
-        """What is founded in the first act, and what follows: all and nothing, or the administrator and the rest."""
+        """Split the plan into (first transaction, remainder).
+
+        Above `at_once` items, the first holds only the district and its administrator.
+        """
         none: dict[str, Any] = {"places": (), "offices": (), "members": ()}
         first = next(iter(self.administrators(today)), None)
         if first is None or len(self.places) + len(self.offices) + len(self.members) <= at_once:
@@ -156,7 +159,7 @@ class Plan:
         )
 
     def in_turns(self) -> Iterator[Plan]:
-        """The same as a chain of short plans, so that others can act in between: places first, seats last."""
+        """Yield the plan as small plans, areas first and seats last, so that other writers can run in between."""
         parts = ("places", "contacts", "offices", "members")
         none: dict[str, Any] = dict.fromkeys(parts, ())
         for part in parts:
@@ -165,7 +168,7 @@ class Plan:
                 yield replace(self, **none | {part: every[start : start + TURN]})
 
     def administrators(self, today: date) -> list[Office]:
-        """Who administers the whole district from today on."""
+        """Return the plan's district-level administrator roles that are in effect today."""
         return [
             office
             for office in self.offices

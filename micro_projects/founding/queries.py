@@ -1,4 +1,4 @@
-"""What is there already: the district, its places by name, who holds what."""
+"""Queries that compare a setup plan with the existing areas, roles and seats."""
 
 from __future__ import annotations
 
@@ -36,12 +36,14 @@ district = places.district
 
 
 def is_founded() -> bool:
-    """Whether there is one."""
+    """Return whether a district has been set up."""
     return db.session.scalar(select(Place.id).limit(1)) is not None
 
 
 def holidays_missing(now: datetime) -> list[int]:
-    """This year and the next, as far as their holidays should be announced and are not in the calendar."""
+    """Return those of this year and next whose holidays should have been announced but are not final in the
+    calendar.
+    """
     today = now.astimezone(ZONE).date()
     firm = {year.year for year in places.calendar_years() if not year.provisional}
     wanted = (year for year in (today.year, today.year + 1) if rules.is_announced(year, today))
@@ -49,13 +51,15 @@ def holidays_missing(now: datetime) -> list[int]:
 
 
 def seats(place_ids: Collection[int]) -> dict[tuple[int, int], CouncilSeat]:
-    """The seats that these communities' councils have, by community and number."""
+    """Return these communities' council seats, keyed by (community id, seat number)."""
     query = select(CouncilSeat).where(CouncilSeat.place_id.in_(place_ids))
     return {(seat.place_id, seat.number): seat for seat in db.session.scalars(query)}
 
 
 def why_not_seated(seat: CouncilSeat, member: Member) -> Refusal | None:
-    """What keeps a workbook from giving a seat that is there to somebody for their term."""
+    """Return why an existing seat cannot be given to the member (by-election needed or running, or seat taken), or
+    None.
+    """
     vacancy = seat_queries.open_vacancy(seat.id)
     if vacancy is not None and vacancy.early:
         return seat_rules.BY_ELECTION_ONLY
@@ -65,7 +69,7 @@ def why_not_seated(seat: CouncilSeat, member: Member) -> Refusal | None:
 
 
 def _with_seats(plan: Plan, where: Mapping[Key, Place]) -> Plan:
-    """The plan with what is to be said of the seats that are there."""
+    """Return the plan with faults for unavailable seats and notes for seats that keep their existing name."""
     members = [one for one in plan.members if one.community in where]
     there = seats({where[one.community].id for one in members})
     faults, kept = [], []
@@ -91,7 +95,7 @@ class Begun(NamedTuple):
 
 
 def begun(path: str) -> list[Begun]:
-    """How far each community below a path has come, by code: one statement."""
+    """Return each community in or below an area, with whether it has a roll and a cycle."""
     listed = select(RollEntry.id).where(RollEntry.place_id == Place.id, RollEntry.removed_at.is_(None))
     planned_ = select(SubjectRow.id).where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
     query = select(Place.code, Place.name, listed.exists(), planned_.exists()).where(
@@ -101,9 +105,11 @@ def begun(path: str) -> list[Begun]:
 
 
 def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
-    """The plan without the offices and seats that the same people hold in that term already; how many those are.
+    """Return the plan without roles and seats that the same people already hold, and the number of those
+    duplicates.
 
-    A row changes no term, and without a first day renews none that has ended: it is left out, and named.
+    A row never changes an existing term, nor renews an ended one without a start date. Such rows are dropped with a
+    note.
     """
     every = list(plan.humans())
     known = {who.same: one for who, one in zip(every, identity.match_people(every), strict=True) if one}
@@ -116,6 +122,9 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
     named: list[Remark] = []
 
     def is_new(one: Office | Member, role: str, place: Key) -> bool:
+        """Return whether the row is a new term for this person, role and area, adding a note if it conflicts with
+        an existing one.
+        """
         held = terms[known.get(one.who.same, 0), role, ids.get(place, 0)]
         if not held:
             return True
@@ -131,7 +140,8 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
             elif last > ends or min(term.from_on for term in during) > max(one.from_on, today):
                 named.append(Remark("", 0, reading.SOONER, facts))
             return False
-        # the founding begins an administrator's term early: one with a later day may be the one that was ended
+        # Setup starts an administrator's term early, so a row with a later date may be the term that was
+        # ended.
         newest = max(held, key=lambda term: term.from_on)
         begun_early = role == "admin" and (until <= today < one.from_on or is_dismissed_founder(newest))
         if one.dated and not begun_early and all(term.from_on != one.from_on for term in held):
@@ -147,7 +157,9 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
 
 
 def _with_other_names(plan: Plan, known: Mapping[tuple[str, ...], int]) -> Plan:
-    """A number in the wrong row would give an office to a stranger; a name may also be written otherwise."""
+    """Return the plan with a fault for each national id registered under a different name, or a warning if the
+    names are similar. A misplaced id would give a role to a stranger.
+    """
     numbered = {who: known[who.same] for who in plan.humans() if who.national_id and who.same in known}
     names = people.secrets(list(numbered.values()), "name")
     faults, doubts = [], []
@@ -161,9 +173,10 @@ def _with_other_names(plan: Plan, known: Mapping[tuple[str, ...], int]) -> Plan:
 
 
 def _find_role_conflicts(plan: Plan, there: Mapping[Key, Place]) -> list[Conflict]:
-    """Conflicts of the plan's roles with each other and with those that its people already hold."""
+    """Return the conflicts of the plan's roles with each other and with roles that its people already hold."""
 
     def assign(who: Human, role: str, place: Key, from_on: date, until_on: date | None) -> Assignment:
+        """Build the `Assignment` used to check one role for conflicts."""
         path = "".join(f"{name}/" for name in place)  # by name: new places have no stored path yet
         return Assignment(who.same, who.name, role, path, place[-1], from_on, until_on)
 
@@ -187,7 +200,9 @@ def planned(
     term: str = "",
     told: Mapping[str, str] | None = None,
 ) -> tuple[Plan, int]:
-    """What a workbook would found or add here, and how many of its offices and seats are held already."""
+    """Return the plan of what a workbook would add to the database, and how many of its roles and seats already
+    exist.
+    """
     there = places.by_names()
     known = {key: place.code for key, place in there.items()}
     today = now.astimezone(ZONE).date()

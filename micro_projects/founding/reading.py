@@ -1,4 +1,4 @@
-"""Rows of a workbook → a plan: who is meant, which office, which seat, for which term; every bad row named. Pure."""
+"""Pure conversion of workbook rows into a setup `Plan`, reporting every invalid row."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ BESIDE = {
     _TERM: N_("没有认出任期“%(term)s”，请另外填写成 2027.1.1-2029.12.31 这样。"),
     _BACKWARDS: N_("另外填写的任期，结束日期早于开始日期。"),
 }
-"""The same of the term that was said beside the file."""
+"""Variants of the term errors for the default term entered alongside the file."""
 _NUMBER = N_("没有认出席位“%(seat)s”，请写成“第3席”。")
 _TAKEN = N_("%(place)s第%(number)d席和第%(other)d行重复。")
 _SEATED_TWICE = N_("此人在第%(other)d行已经有一个席位。")
@@ -64,7 +64,10 @@ EMPLOYER = N_("成员的工作单位没有登记：由本人登录后申报利�
 
 
 def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "", term: str = "") -> Plan:
-    """The plan of a workbook. `known` gives the code of every place that is there; `term` is for who has none."""
+    """Build a setup plan from workbook rows.
+
+    `known` maps existing areas to their codes; `term` is the default for rows without one.
+    """
     top = next((key for key in known if len(key) == 1), None) or _district(rows, district)
     if top is None:
         return Plan((), faults=(Remark("", 0, NO_DISTRICT),), lists=rows.lists, unread=rows.unread)
@@ -94,7 +97,9 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
 
 
 def _district(rows: Rows, given: str) -> Key | None:
-    """Its name: as given, by a column, by where somebody works that is neither street nor community, by a title."""
+    """Return the district's key from `given`, else the district column, a staff workplace or the sheet title; or
+    None.
+    """
     if given.strip():
         return (given.strip(),)
     named = [row.cells.get("district", "") for row in rows.places]
@@ -105,7 +110,7 @@ def _district(rows: Rows, given: str) -> Key | None:
 
 
 def _other_districts(rows: Rows, name: str, code: str) -> list[Remark]:
-    """There is only one district here, and a place that is made in it stays."""
+    """Return a warning for each other district named in the file, whose areas would permanently join this one."""
     named = dict.fromkeys(row.cells.get("district", "") for row in rows.places)
     return [
         Remark("", 0, AS_DISTRICT, {"other": other[:40], "district": name})
@@ -115,7 +120,7 @@ def _other_districts(rows: Rows, name: str, code: str) -> list[Remark]:
 
 
 def _januaries(rows: Rows) -> list[Remark]:
-    """As a number 2026.10 is 2026.1: nobody can tell which was typed."""
+    """Return a warning for each date like 2026.1, which a spreadsheet may have shortened from 2026.10."""
     days = (day for row in (*rows.staff, *rows.members) for day in (_first(row), row.cells.get("until", "")))
     return [
         Remark("", 0, AS_JANUARY, {"day": day})
@@ -125,7 +130,7 @@ def _januaries(rows: Rows) -> list[Remark]:
 
 
 def _numbers(people: Sequence[Line]) -> dict[tuple[str, str], str]:
-    """By name and telephone, the number that the rows give, where they give only one."""
+    """Return (name, phone) -> national id for people who have exactly one id across the rows."""
     said: dict[tuple[str, str], set[str]] = {}
     for cells in (row.cells for row in people):
         if cells.get("national_id") and cells.get("phone"):
@@ -134,7 +139,7 @@ def _numbers(people: Sequence[Line]) -> dict[tuple[str, str], str]:
 
 
 class _Reader:
-    """Rows of people, one after the other."""
+    """Accumulates staff roles, council members and faults from the rows that list people."""
 
     def __init__(self, tree: Tree, top: Key, today: date, term: str, *, founding: bool) -> None:
         self.tree, self.top, self.today, self.founding = tree, top, today, founding
@@ -147,15 +152,19 @@ class _Reader:
         self._from_today: list[Remark] = []
         self._assumed: words.Term | None = None
         self._beside = Line("", 0, {"term": term})
-        """What was said beside the file, for rows without a term."""
+        """A pseudo-row holding the default term entered alongside the file."""
 
     def _fault(self, row: Line, why: str, **facts: object) -> None:
+        """Record a fault for a row. A fault in the default term is recorded only once."""
         if row is not self._beside:
             self.faults.append(Remark(row.sheet, row.line, why, facts))
         elif (once := Remark("", 0, BESIDE[why], facts)) not in self.faults:
             self.faults.append(once)
 
     def _human(self, row: Line) -> Human:
+        """Return the person in a row, recording a fault if they have no id or phone, or the id appears under
+        another name.
+        """
         name, number, phone = (row.cells.get(key, "") for key in ("name", "national_id", "phone"))
         number = number or self.numbers.get((name, phone), "")
         if not number and not phone:
@@ -166,6 +175,7 @@ class _Reader:
         return Human(name, number, phone)
 
     def _place(self, row: Line, typed: str, under: Key = ()) -> Key | None:
+        """Return the key of the area named `typed` below `under`, or record a fault and return None."""
         found = self.tree.find(typed, under)
         if isinstance(found, Remark):
             self._fault(row, found.why, **found.facts)
@@ -173,10 +183,11 @@ class _Reader:
         return found
 
     def _says_term(self, row: Line) -> Line:
+        """Return the row that supplies the term: `row` if it has one, otherwise the default-term row."""
         return row if _first(row) or row.cells.get("until") else self._beside
 
     def _term(self, row: Line) -> words.Term | None:
-        """The row's term; a fault when it is written wrongly."""
+        """Parse the row's term, recording a fault if it is invalid. Returns None if the row has no term."""
         first = _first(row)
         last = row.cells.get("until", "")
         if not first and not last:
@@ -191,7 +202,7 @@ class _Reader:
         return term or words.Term(self.today, None)
 
     def office(self, row: Line) -> None:
-        """Somebody of an office."""
+        """Add the staff role described by a row, or record its faults."""
         who, title = self._human(row), row.cells.get("role", "")
         place = self._place(row, row.cells.get("place", ""))
         role = words.role(title, _level(place or self.top))
@@ -216,7 +227,7 @@ class _Reader:
         self.offices.append(Office(who, role, title, place, *term, dated))
 
     def member(self, row: Line) -> None:
-        """Somebody on a seat."""
+        """Add the council member and seat described by a row, or record its faults."""
         who, cells = self._human(row), row.cells
         place = self._place(row, cells.get("community", ""))
         number = words.seat_number(cells.get("seat", ""))
@@ -243,16 +254,20 @@ class _Reader:
         self.members.append(Member(who, place, number, kind, named, grid, "elected", *term, dated))
 
     def _is_written(self, term: words.Term) -> bool:
+        """Return whether some staff row explicitly gives this term."""
         return any(o.dated and (o.from_on, o.until_on) == term for o in self.offices)
 
     def _grid(self, row: Line, community: Key, name: str) -> Key | None:
+        """Return the key of the grid that a seat represents, from the grid column or the seat's name, or None."""
         if typed := row.cells.get("grid", ""):
             return self._place(row, typed, community)
         found = self.tree.find(name, community) if name else None
         return found if isinstance(found, tuple) and len(found) == 4 else None
 
     def _usual(self, place: Key | None) -> words.Term | None:
-        """The term most of the community's staff have: whoever keeps such lists elects and appoints together."""
+        """Return the most common staff term in the community (or the whole file) as the default for council
+        members, or None.
+        """
         own = [o for o in self.offices if o.place == place] or self.offices
         terms = Counter((o.from_on, o.until_on) for o in own if o.role != "admin")
         if not terms:
@@ -261,7 +276,7 @@ class _Reader:
         return self._assumed
 
     def understood(self) -> list[Remark]:
-        """What was taken for what: said before anything is made."""
+        """Return preview notes on how titles, terms and seats were interpreted."""
         titles = Counter((o.title, o.role) for o in self.offices if o.title != ROLES[o.role])
         said = [
             Remark("", 0, AS_ROLE, {"title": title, "role": ROLES[role], "count": count})
@@ -282,7 +297,7 @@ class _Reader:
         return [*said, *self._from_today]
 
     def left_out(self, rows: Rows) -> list[Remark]:
-        """Columns that mean something which is decided or declared elsewhere."""
+        """Return notes for filled columns that are not imported: standing member, employer and grid worker."""
         columns = (
             (rows.members, "standing", STANDING),
             (rows.members, "employer", EMPLOYER),
@@ -299,13 +314,16 @@ _ELSEWHERE = {"council_member": _SEAT, "supervisor": _LATER, "contractor": _LATE
 
 
 def _first(row: Line) -> str:
+    """Return the row's start-date cell, or else its combined term cell."""
     return row.cells.get("from") or row.cells.get("term", "")
 
 
 def _level(place: Key) -> str:
+    """Return the administrative level of an area key."""
     return ("district", "subdistrict", "community", "grid")[len(place) - 1]
 
 
 def _days(term: words.Term) -> dict[str, str]:
+    """Return a term's first and last day (inclusive) as ISO strings for a message."""
     last = term.until_on.fromordinal(term.until_on.toordinal() - 1).isoformat() if term.until_on else ""
     return {"from_on": term.from_on.isoformat(), "last_on": last}

@@ -1,4 +1,4 @@
-"""When a district may be founded, and the code that opens its first page. Pure."""
+"""Business-rule errors and constants for initial setup."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ NOT_FILLED = Refusal(
 )
 
 LENGTH, GROUP = 8, 4
-"""Of the code that opens the first page: 34.8 random bits, ten wrong ones within a quarter hour."""
+"""The setup code's length and display grouping: 34.8 random bits, limited to ten wrong attempts per 15 minutes."""
 MISTYPED = Refusal(
     "founding_mistyped",
     N_("激活码有误，可能输错、少输或多输了一个字符。"),
@@ -56,9 +56,9 @@ NOT_OPEN = Refusal(
 )
 
 SHOWN = 5
-"""Communities that have a line of their own on the administrator's desk."""
+"""The maximum number of communities that get their own setup task of each kind."""
 
 
 def is_announced(year: int, today: date) -> bool:
-    """Whether the State Council should have announced a year's holidays: it does so in the autumn before."""
+    """Return whether the year's holidays should have been announced, which is from 1 November of the year before."""
     return today >= date(year - 1, 11, 1)

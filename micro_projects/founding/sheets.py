@@ -1,4 +1,4 @@
-"""The three lists a workbook may hold, found by their headings: places, staff, council members. Pure."""
+"""Pure recognition of a setup workbook's three tables by their headings: areas, staff and council members."""
 
 from __future__ import annotations
 
@@ -69,15 +69,15 @@ LISTS = {
     "staff": ("工作人员", STAFF),
     "places": ("辖区", PLACES),
 }  # zh only
-"""Each list with the name of its sheet in the template; the one with the most telling headings first."""
+"""Each table with its sheet name in the template, the most distinctive headings first."""
 
 COLUMNS = Table(tuple({c.key: c for name in reversed(LISTS) for c in LISTS[name][1].columns}.values()))
-"""Every column that any of the lists has, each once: what a person may say that a heading is."""
+"""All distinct columns of the three tables, to which a user can map a heading by hand."""
 
 _NAME = _PERSON[0].heading
 
 GUIDE = "填写说明"  # zh only
-"""The sheet of the template that says how to fill in the others."""
+"""The name of the template's instructions sheet."""
 
 NO_LIST = Refusal(
     "no_list",
@@ -95,16 +95,16 @@ OF_PEOPLE = N_(
 
 
 class Listed(NamedTuple):
-    """One list as it was read, and the sheet it stands on."""
+    """A parsed table and the name of its sheet."""
 
     sheet: str
     name: str
-    """Which of `LISTS`."""
+    """A key of `LISTS`."""
     read: Read
 
 
 class Rows(NamedTuple):
-    """A workbook's rows by what they list, what was passed over, and what is wrong with cells."""
+    """A workbook's rows by table, with notes on skipped content and cell errors."""
 
     places: Sequence[Line] = ()
     staff: Sequence[Line] = ()
@@ -112,14 +112,17 @@ class Rows(NamedTuple):
     left_out: Sequence[Remark] = ()
     faults: Sequence[Remark] = ()
     title: str = ""
-    """The district as the title above a list says it."""
+    """The district name found in a sheet's title."""
     lists: Sequence[Listed] = ()
     unread: Sequence[str] = ()
-    """Headings that nobody knows."""
+    """Unrecognised column headings."""
 
 
 def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
-    """Every list of a workbook; refused when there is none. `told` says by hand what a heading is: a column's key."""
+    """Read all of a workbook's area, staff and member tables.
+
+    Raises `Refused` if there are none. `told` maps headings to column keys by hand.
+    """
     found: dict[str, list[Line]] = {name: [] for name in LISTS}
     empty = False
     left_out: list[Remark] = []
@@ -139,7 +142,8 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
         unread += lines.unread
         own: dict[str, str] = {}
         if name == "places" and _NAME in map(normalize_heading, lines.unread):
-            own = {"address": "", "phone": ""}  # a community's are public; these may be somebody's own
+            # a community's contact details are public, but these may be personal
+            own = {"address": "", "phone": ""}
             left_out.append(Remark(at, 0, OF_PEOPLE))
         found[name] += [Line(at, row.line, {**row.cells, **own}) for row in lines.rows]
         left_out += [Remark(at, 0, note.why, note.facts) for note in lines.notes]
@@ -156,7 +160,7 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
 
 
 def _apart(book: Workbook) -> Iterator[tuple[str, Workbook]]:
-    """Each sheet with something in it as a book of its own, but the one that explains the template."""
+    """Yield (sheet name, single-sheet workbook) for each non-empty sheet except the instructions."""
     if not book.sheets:
         yield "", book
     for sheet in book.sheets:
@@ -165,14 +169,16 @@ def _apart(book: Workbook) -> Iterator[tuple[str, Workbook]]:
 
 
 def _known(book: Workbook, told: Mapping[str, str]) -> tuple[str, Read] | str | list[str]:
-    """What the book's only sheet lists: the list's name alone when no row follows.
+    """Identify a single-sheet workbook and return (table name, parsed rows).
 
-    When it is no list, the headings that no list knows.
+    Returns only the name if the table has no rows, or the list of unrecognised headings if it is none of the
+    tables.
     """
     strange: list[list[str]] = []
     for name, (_, table) in LISTS.items():
         said = {h: key for h, key in told.items() if key in ("", *table.by_key)}
-        if name == "places":  # "not read" is what the form has chosen: the rows are of people all the same
+        # the form preselects "ignore" for the name column, but the rows still list people
+        if name == "places":
             said = {h: key for h, key in said.items() if key or normalize_heading(h) != _NAME}
         try:
             return name, read(book, table, said)
@@ -188,7 +194,7 @@ def _known(book: Workbook, told: Mapping[str, str]) -> tuple[str, Read] | str | 
 
 
 def _titled(sheets: Sequence[Sheet]) -> str:
-    """临江区, of a title such as 临江区民生微实事辖区一览表."""  # zh only
+    """Return the district name from a sheet title (临江区 from 临江区民生微实事辖区一览表), or an empty string."""  # zh only
     titles = (str(cell) for sheet in sheets for row in sheet.rows[:3] for cell in row)
     found = (re.match(r"\w{1,6}?(?<!社)区(?=\w{4})", title) for title in titles)  # zh only
     return next((match[0] for match in found if match), "")

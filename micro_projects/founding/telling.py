@@ -1,4 +1,4 @@
-"""A plan in words, for the page and for the terminal: what would be made, how it was understood, what is wrong."""
+"""Text summaries of a setup plan, shared by the web pages and the CLI."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from micro_projects.founding.plan import NewPlace, Plan, Remark
 from micro_projects.founding.reading import NO_TERM
 
 MOST = 200
-"""Bad rows that are listed; the file is refused whole either way."""
+"""The maximum number of invalid rows listed. Any invalid row rejects the whole file."""
 
 
 def remark(one: Remark) -> str:
-    """A remark with the sheet and the row it is about, as the spreadsheet counts them."""
+    """Return a remark as translated text, prefixed with its sheet and row number."""
     facts: dict[str, Any] = {
         name: _(value) if isinstance(value, str) and value else value for name, value in one.facts.items()
     }
@@ -30,12 +30,12 @@ def remark(one: Remark) -> str:
 
 
 def remarks(many: Iterable[Remark]) -> list[str]:
-    """Each once."""
+    """Return the remarks as translated text, without duplicates."""
     return list(dict.fromkeys(remark(one) for one in many))
 
 
 def faults(many: Sequence[Remark]) -> list[str]:
-    """What is wrong; a term that many rows lack is one thing to say, and can be said once beside the file."""
+    """Return the faults as translated text, merging multiple "no term" faults into one."""
     without = [one for one in many if one.why == NO_TERM]
     if len(without) < 2:
         return remarks(many)
@@ -46,7 +46,7 @@ def faults(many: Sequence[Remark]) -> list[str]:
 
 
 def made(plan: Plan) -> list[tuple[str, str]]:
-    """What would be made: how many of each, and which."""
+    """Return (label, summary) pairs describing what the plan would create."""
     rows = [
         (_("街道"), plan.of_level("subdistrict")),
         (_("社区"), plan.of_level("community")),
@@ -68,9 +68,11 @@ def made(plan: Plan) -> list[tuple[str, str]]:
 
 
 def _named(places: list[NewPlace]) -> str:
+    """Join the areas' names and codes into one string."""
     return "、".join(f"{place.name}（{place.code}）" for place in places)
 
 
 def _offices(plan: Plan) -> str:
+    """Return the number of planned holders of each role as one string."""
     counted = {role: sum(one.role == role for one in plan.offices) for role in ROLES}
     return "、".join(f"{_(ROLES[role])} {count}" for role, count in counted.items() if count)

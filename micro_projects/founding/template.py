@@ -1,4 +1,4 @@
-"""The workbook to fill in: one sheet for each list, numbers kept as text, titles to choose from."""
+"""Generation of the setup workbook template."""
 
 from __future__ import annotations
 
@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 from micro_projects.founding.sheets import GUIDE, LISTS
 from micro_projects.tables.saving import saved
 
-if TYPE_CHECKING:  # read when a workbook is written, not when the program starts
+if TYPE_CHECKING:  # openpyxl is imported lazily to keep start-up fast
     from openpyxl import Workbook
 
 NAME = "辖区和人员.xlsx"  # zh only
 ROWS = 2000
-"""Rows that are prepared: a spreadsheet formats whole columns only where somebody types."""
+"""The number of rows preformatted as text."""
 _COLUMNS = {
     "places": ("subdistrict", "community", "grid", "address", "phone"),
     "staff": ("name", "national_id", "phone", "role", "place", "term"),
@@ -43,7 +43,7 @@ _GUIDE: Sequence[tuple[str, str]] = (
 
 @lru_cache(maxsize=1)
 def template() -> bytes:
-    """The empty workbook."""
+    """Return the blank setup workbook as XLSX bytes."""
     from openpyxl import Workbook
 
     book = Workbook()
@@ -58,6 +58,7 @@ def template() -> bytes:
 
 
 def _sheet(book: Workbook, name: str) -> None:
+    """Add the sheet for table `name`, with headings, text-formatted cells and a drop-down of job titles."""
     from openpyxl.styles import Alignment, Font, PatternFill
     from openpyxl.utils import get_column_letter
     from openpyxl.worksheet.datavalidation import DataValidation
@@ -80,7 +81,10 @@ def _sheet(book: Workbook, name: str) -> None:
 
 
 def typed(above: Sequence[str], grids: Sequence[str], name: str, phone: str) -> bytes:
-    """What somebody typed on the first page, as the workbook it would have been. `above`: district to community."""
+    """Return an XLSX setup workbook built from the minimal setup form.
+
+    `above` is (district, subdistrict, community); `name` and `phone` are the administrator's.
+    """
     from openpyxl import Workbook
 
     book = Workbook()

@@ -1,4 +1,4 @@
-"""The tree of places as a file writes it: blank cells go on from above, offices name a place in their own way. Pure."""
+"""Pure construction of the area hierarchy from workbook rows, and lookup of areas by loosely written names."""
 
 from __future__ import annotations
 
@@ -24,14 +24,18 @@ SEVERAL = N_("叫“%(place)s”的辖区有%(count)d个，请连同上级一起
 CODE_TAKEN = N_("辖区编号“%(code)s”已经是“%(place)s”的了。")
 ODD_CODE = N_("编号“%(code)s”没有采用：它要用在网址和文件号里，请写成 %(example)s 这样；现在按名称的拼音编。")
 _CODES = ("LJ", "WJ", "WJ-LY", "WJ-LY-G1")
-"""What a code looks like, by level."""
+"""Example codes, by level."""
 _NAME = re.compile(r"[^\W_][\w·（）()\-#]{0,39}")
 
 
 def _reached(community: NewPlace, grids: Sequence[Line]) -> NewPlace:
-    """With the address and telephone that its grids' rows agree on; a number beside a grid worker may be their own."""
+    """Fill in a community's missing address and phone with values on which its grid rows agree.
+
+    A phone beside a grid worker is ignored because it may be personal.
+    """
 
     def agreed(column: str) -> str:
+        """Return the column's value if all grid rows that fill it agree, otherwise an empty string."""
         said = {row.cells[column] for row in grids if row.cells.get(column)}
         return said.pop() if len(said) == 1 else ""
 
@@ -40,38 +44,38 @@ def _reached(community: NewPlace, grids: Sequence[Line]) -> NewPlace:
 
 
 def _is_code(typed: str, depth: int) -> bool:
-    """Whether it can stand in an address and in the codes of papers."""
+    """Return whether `typed` is a valid code for an area at this depth (1 is the district)."""
     return bool(re.fullmatch("[A-Z]{2,8}" + "-[A-Z0-9]{1,8}" * _CODES[depth - 1].count("-"), typed.upper()))
 
 
 def _usual(key: Key) -> Key:
-    """What two ways of writing one place's name have in common."""
+    """Return the key with its last name normalised, so that different spellings compare equal."""
     return (*key[:-1], usual(LEVELS[len(key) - 1], key[-1]))
 
 
 class Tree:
-    """The places that are there, and those that a file adds."""
+    """The existing areas together with those that a file adds."""
 
     def __init__(self, known: Mapping[Key, str]) -> None:
         self.codes = dict(known)
         self.new: list[NewPlace] = []
         self.faults: list[Remark] = []
         self.odd: list[Remark] = []
-        """Codes that could not be used."""
+        """Notes about supplied codes that could not be used."""
         self.contacts: list[NewPlace] = []
-        """Communities that are there, with the address and telephone that the file gives them."""
+        """Existing communities, with the address and phone given in the file."""
         self._at: dict[Key, int] = {}
         self._taken = {code: key for key, code in reversed(self.codes.items())}
         self._homes: dict[str, dict[Key, int]] = {}
-        """By a community's name: where the file has one of that name, and in which row first."""
+        """Community name -> its keys in the file, each with its first row number."""
         self._sure = set(known)
-        """Places that are there, or have a code of their own: two of these with one name are no slip of the pen."""
+        """Areas that exist or have an explicit code. Two of these may share a name without being a typo."""
         self._there = self._names = Names(known)
         self._named = len(known)
         self._usual = {_usual(key): key for key in known}
 
     def add(self, key: Key, code: str = "", address: str = "", phone: str = "") -> None:
-        """A place and what is missing above it; those that are there stay as they are."""
+        """Add an area and any missing ancestors, generating codes as needed. Existing areas are unchanged."""
         for depth in range(1, len(key) + 1):
             one = key[:depth]
             if one in self.codes:
@@ -86,7 +90,10 @@ class Tree:
             self.new.append(NewPlace(one, chosen, names.english(level, one[-1]), *more))
 
     def read(self, lines: Iterable[Line], district: Key) -> None:
-        """Every row of a list of places; a blank cell means the one above."""
+        """Add the areas in these rows under `district`.
+
+        A blank subdistrict or community cell repeats the one above.
+        """
         street, community = "", ""
         grids: dict[Key, list[Line]] = {}
         there = {key: NewPlace(key, code, "") for key, code in self.codes.items() if len(key) == 3}
@@ -113,12 +120,14 @@ class Tree:
                 )
         self.new = [_reached(one, grids[one.key]) if one.key in grids else one for one in self.new]
         every = Counter[Key](key[:3] for key in self.codes if len(key) == 4)
-        # only all of its grids together speak for a community
+        # A community's contact details are inferred only if the file lists all its grids.
         whole = {key: rows for key, rows in grids.items() if len(rows) == every[key]}
         self.contacts = [_reached(one, whole.get(key, ())) for key, one in there.items()]
 
     def _meant(self, key: Key, below: Iterable[str]) -> Key:
-        """The place these names lead to: one that is there, or in a row above, is also known by its other names."""
+        """Return the key reached by following the names `below` from `key`, resolving variant spellings of known
+        areas.
+        """
         for name in below:
             fits = [one for one in self._there.found(name, key) if one[:-1] == key]
             key = (*key, name)
@@ -127,7 +136,9 @@ class Tree:
         return key
 
     def _code(self, row: Line, depth: int) -> str:
-        """The row's own code, if it is one."""
+        """Return the row's explicit area code, or an empty string; records a note if it is malformed and a fault if
+        it is taken.
+        """
         code = row.cells.get("code", "").upper()
         example = _CODES[depth - 1]
         if code and not _is_code(code, depth):

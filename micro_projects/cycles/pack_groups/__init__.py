@@ -1,4 +1,7 @@
-"""The table of a pack's rules: each once, in the groups people read; the form, the checks and the pages follow it."""
+"""Definitions of all cycle rules, one module per display group.
+
+The planning form, validation and rule pages are generated from `GROUPS`. Read `cycles/pack_entry.py` first.
+"""
 
 from __future__ import annotations
 
@@ -13,4 +16,4 @@ from micro_projects.cycles.pack_groups.works import WORKS
 
 GROUPS: tuple[Group, ...] = (MONEY_RULES, PROPOSING, NOTICE_RULES, COUNCIL, VOTING, CONTRACTS, WORKS)
 ENTRIES: dict[str, Entry] = {entry.name: entry for group in GROUPS for entry in group.entries}
-"""By name, in that order."""
+"""All rule definitions by name, in display order."""

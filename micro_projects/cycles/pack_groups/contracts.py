@@ -1,4 +1,4 @@
-"""From the vote to a signed contract, and what it says about money."""
+"""Rule definitions for approval, procurement, contracts and payment terms."""
 
 from micro_projects.cycles.pack_entry import DAYS, MONEY, MONTHS, SHARE, Entry, Group
 from micro_projects.kernel.refusal import N_

@@ -1,4 +1,4 @@
-"""Sessions of the residents' council."""
+"""Rule definitions for sessions of the residents' council."""
 
 from micro_projects.cycles.pack_entry import DAYS, PEOPLE, SHARE, Entry, Group
 from micro_projects.kernel.refusal import N_

@@ -1,10 +1,10 @@
-"""The pool, what is kept back of it, and what one project may cost."""
+"""Rule definitions for the budget, its reserves and project cost caps."""
 
 from micro_projects.cycles.pack_entry import MONEY, SHARE, Entry, Group
 from micro_projects.kernel.refusal import N_
 
 KINDS = {"service": N_("服务"), "goods": N_("货物"), "works": N_("工程")}
-"""What a proposal may ask for, each with its own cap."""
+"""Proposal categories, each with its own cost cap."""
 _KEPT_BACK = N_("留得太多，居民就没有多少可以决定的了。")
 
 MONEY_RULES = Group(

@@ -1,4 +1,4 @@
-"""Public notice, and objections to it."""
+"""Rule definitions for public notice periods and objections."""
 
 from micro_projects.cycles.pack_entry import Entry, Group
 from micro_projects.kernel.refusal import N_
@@ -14,7 +14,7 @@ NOTICES = {
     "E7": N_("暂停承接"),
     "E8": N_("应急立项"),
 }
-"""The notices whose period gates the next step."""
+"""The notices whose period must end before the next step."""
 
 NOTICE_RULES = Group(
     "notices",

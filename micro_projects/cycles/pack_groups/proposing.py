@@ -1,4 +1,4 @@
-"""From a resident's idea to its screening, and what is said about it meanwhile."""
+"""Rule definitions for proposing, screening and discussion."""
 
 from micro_projects.cycles.pack_entry import PEOPLE, PIECES, Entry, Group
 from micro_projects.kernel.refusal import N_

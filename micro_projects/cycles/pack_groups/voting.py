@@ -1,4 +1,4 @@
-"""How it is resolved which proposals are done: who votes, on what ballot, and how the votes are counted."""
+"""Rule definitions for voting: who votes, the ballot type and the counting method."""
 
 from micro_projects.cycles.pack_entry import DAYS, MONEY, ONE, SEVERAL, SHARE, VOTES, YES, Entry, Group
 from micro_projects.kernel.refusal import N_
@@ -12,25 +12,25 @@ RULES = {
     "mes+greedy": N_("均等份额法；剩下的钱再从得票最多的开始选"),
     "mes_add1+greedy": N_("均等份额法，每人的份额逐次增加；剩下的钱再从得票最多的开始选"),
 }
-"""The counting rules a pack may name."""
+"""The available counting rules."""
 FORMS = {
     "approval": N_("勾选赞成的项目"),
     "budgeted": N_("在预算内勾选赞成的项目"),
     "ranked": N_("按先后给项目排序"),
     "points": N_("给项目打分"),
 }
-"""The forms of a ballot."""
+"""The available ballot types."""
 CHANNELS = {"web": N_("网上"), "paper": N_("纸质"), "booth": N_("投票点"), "letter_code": N_("投票码")}
-"""By which ways a ballot may come in."""
+"""The available voting channels."""
 RESOLVE_BY = {"residents": N_("居民投票"), "council": N_("居民议事会逐件表决")}
 UNITS = {"resident": N_("一人一票"), "household": N_("一户一票")}
-"""One ballot for each resident, or for each household."""
+"""Voting units: one ballot per resident or per household."""
 
 _VOTED = "resolve_by=residents"
 _LEAST = (_VOTED, "rule=greedy_threshold")
 _SEALED = (_VOTED, "channels=web channels=booth channels=letter_code")
 _BEYOND = (_VOTED, " ".join(f"rule={rule}" for rule in RULES if rule != "mes"))
-"""Equal shares alone spend nothing but the shares."""
+"""Overshoot does not apply to plain equal shares, which spends only the voters' shares."""
 
 VOTING = Group(
     "voting",

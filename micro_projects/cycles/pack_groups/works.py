@@ -1,4 +1,4 @@
-"""The work itself, its acceptance, and whether it solved anything."""
+"""Rule definitions for delivery, acceptance and evaluation."""
 
 from micro_projects.cycles.pack_entry import DAYS, PEOPLE, PIECES, SHARE, Entry, Group
 from micro_projects.kernel.refusal import N_

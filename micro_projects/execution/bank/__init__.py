@@ -1,1 +1,5 @@
-"""The bank's side of the money: accounts paid to, payment orders, statements matched to the ledger, receipts."""
+"""Banking: payee accounts, payment orders and reconciliation of bank statements with the ledger.
+
+The application never moves money: finance staff export orders and import statements. Start with `models.py`, then
+`orders/actions.py`.
+"""

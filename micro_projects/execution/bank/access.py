@@ -1,4 +1,4 @@
-"""Who may do what with accounts, orders and statements. Everybody reads what differs between bank and ledger."""
+"""Permissions for bank accounts, orders and statements. Differences between bank and ledger are public."""
 
 from micro_projects.web.access import ANYONE, THE_CLOCK, role
 

@@ -1,4 +1,4 @@
-"""How this package's forms answer: shown, filled in again with what was typed, or done and on to the next page."""
+"""Helpers shared by the bank views."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from micro_projects.web.forms import Form
 
 
 def get_permitted_place(code: str, name: str) -> Place:
-    """The place, when somebody may do this act there; refused otherwise."""
+    """Return the area with this code. Raises `Refused` if the current user lacks permission `name` there."""
     place = places.place(code)
     require(may(get_actor(), name, place.id, place.path), NOT_ALLOWED)
     return place
@@ -28,7 +28,9 @@ def get_permitted_place(code: str, name: str) -> Place:
 def handle_bank_form(
     template: str, form: Form, do: Callable[[datetime], Any], then: Callable[[], str], **context: Any
 ) -> Any:
-    """GET shows the form, POST does the act and goes on (303). `then` is asked for the address afterwards."""
+    """Render the form or, on a valid POST, run `do` in a write transaction and redirect (303) to the URL `then()`
+    returns.
+    """
     return handle_form(
         form,
         do,

@@ -1,4 +1,4 @@
-"""Invariant 8 on the bank's side: statements add up, a line is as much as its postings, an order as its payments."""
+"""Consistency checks for invariant 8: the totals of statements, matches and payment orders."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ CHECK = "8 bank"
 
 
 def statements() -> Iterator[Finding]:
-    """Opening balance and lines lead to the closing balance; nothing was left open."""
+    """Yield a finding for each statement that is incomplete or whose lines do not add up to its closing balance."""
     lines = func.coalesce(func.sum(BankLine.amount), 0)
     query = (
         select(BankStatement.id, BankStatement.whole, lines, _difference())
@@ -39,15 +39,19 @@ def statements() -> Iterator[Finding]:
 
 
 def _difference() -> Any:
+    """Return the SQL expression for a statement's balance change, excluding lines imported earlier."""
     return BankStatement.closing - BankStatement.opening - BankStatement.repeated
 
 
 def _fen(value: Any) -> int:
+    """Return a `Money` or raw SQL sum as integer fen."""
     return int(getattr(value, "fen", value))
 
 
 def matches() -> Iterator[Finding]:
-    """What a line was matched to adds up to the line, in its direction, with what came back of it."""
+    """Yield a finding for each bank line whose amount differs from the signed sum of its matched postings,
+    including returned ones.
+    """
     debit, back = aliased(LedgerAccount), aliased(BankMatch)
     returns = select(back.at).where(back.sent_back, back.undone_at.is_(None))
     signed = case((debit.kind.in_(OUTSIDE), -Posting.amount), else_=at_bank())
@@ -65,7 +69,7 @@ def matches() -> Iterator[Finding]:
 
 
 def orders() -> Iterator[Finding]:
-    """An order's total is its payments'; of one in use none was dropped but what the bank did not pay."""
+    """Yield a finding for each payment order whose total differs from the sum of its payments."""
     counts = or_(OrderedPayment.dropped_at.is_(None), OrderedPayment.unpaid != "")
     query = (
         select(PaymentOrder.id, PaymentOrder.total, func.coalesce(func.sum(OrderedPayment.amount), 0))

@@ -1,4 +1,4 @@
-"""The bank's lines of a desk (工作台)."""
+"""Task-list items for banking."""
 
 from __future__ import annotations
 
@@ -22,7 +22,9 @@ ENTER = N_("填写单位的收款账户，核实后才能收到款项")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """What waits for somebody here; at most four statements for finance, one for a firm."""
+    """Return the actor's banking tasks: accounts to enter or verify, payments to order, and lines to reconcile or
+    review.
+    """
     items = []
     if "finance" in actor.roles:
         items += [
@@ -57,7 +59,10 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _make_review_task(actor: Actor, one: review_queries.ToReview) -> DeskItem:
-    """A task for a second person; for the author, or an administrator, a note that it waits for one."""
+    """Build the task to review bank line explanations.
+
+    For their author or an administrator it is informational only.
+    """
     waits = not one.by_others or "admin" in actor.roles
     facts = {"place": one.place, "count": one.size if waits else one.by_others}
     blocked = (SECOND_PERSON,) if waits else ()

@@ -1,4 +1,4 @@
-"""What waits for finance, and for firms: one statement each."""
+"""Queries behind the banking tasks and the bank overview page."""
 
 from __future__ import annotations
 
@@ -42,37 +42,41 @@ from micro_projects.web.formatting import ZONE
 
 
 class ToCheck(NamedTuple):
-    """An account that waits for finance's call."""
+    """A payee account awaiting call-back verification."""
 
     payee: str
     code: str
-    """A firm's credit code; a project's code."""
+    """The contractor's credit code or, for a refund account, the project code."""
     pledge: int | None
-    """The number of the contribution it is for; None: it is a firm's."""
+    """The pledge number for a refund account; None for a contractor's account."""
     tail: str
     entered_at: datetime
 
     @property
     def page(self) -> tuple[str, dict[str, str | int]]:
-        """Where finance checks it: an endpoint and its values."""
+        """The endpoint and URL arguments of the account's verification page."""
         if self.pledge is None:
             return "bank.check_account", {"credit_code": self.code}
         return "bank.check_refund_account", {"code": self.code, "number": self.pledge}
 
 
 def to_check(by: Actor) -> Sequence[ToCheck]:
-    """Accounts of firms and contributors in somebody's places, longest waiting first: one statement."""
+    """Return the payee accounts awaiting verification in the actor's finance areas, oldest first."""
     return [one for one, _ in checks(by)]
 
 
 def checks(by: Actor) -> Sequence[tuple[ToCheck, bool]]:
-    """The same, each with whether another one calls back: they entered it, are tied to it, or an administrator."""
+    """Return (account awaiting verification, whether someone else must verify it) for the actor's finance areas.
+
+    The flag is set if the actor entered the account, has a conflict of interest or is an administrator.
+    """
     rows = db.session.execute(*_to_check(by))
     return [(ToCheck(*row), bool(own) or "admin" in by.roles) for *row, own in rows]
 
 
 @built_once
 def _to_check(actor: Actor) -> Executable:
+    """Build the query for contractor and refund accounts awaiting verification in the actor's finance areas."""
     works = select(working(in_places(actor)).c.contractor_id)
     account, own = (PayeeAccount.tail, PayeeAccount.entered_at), PayeeAccount.person_id == actor.id
     firms = (
@@ -96,7 +100,7 @@ def _to_check(actor: Actor) -> Executable:
 
 
 class Waiting(NamedTuple):
-    """How much waits at one place's account."""
+    """An area and its number of unreconciled bank lines."""
 
     place: str
     code: str
@@ -104,12 +108,12 @@ class Waiting(NamedTuple):
 
 
 def _kept(by: Actor) -> ColumnElement[bool]:
-    """Accounts of places whose finance somebody keeps, also those that nothing is paid from any more."""
+    """Return the SQL condition that a `PayingAccount`, open or closed, is in one of the actor's finance areas."""
     return in_or_below(PayingAccount.path, by.paths("finance"))
 
 
 class ToPay(NamedTuple):
-    """Payments that wait at one place, and whether there is an account to pay them from."""
+    """An area's count of unordered payments, their earliest due date and whether it has a paying account."""
 
     place: str
     code: str
@@ -119,17 +123,18 @@ class ToPay(NamedTuple):
 
 
 def to_order(by: Actor) -> Sequence[ToPay]:
-    """What waits for an order, by the account that pays it; without one by the place that can open it.
+    """Return counts of payments and refunds awaiting an order, per paying area.
 
-    That is the office, or the community where others of the office have accounts of their own.
-    A payment is due when its release was, which a hold puts off; frozen money waits for nobody,
-    and a limit that ran out meanwhile is none.
+    Without an account they are listed under the area that should register one: the finance office, or the community
+    if its siblings have their own accounts. The due date is the release deadline. Frozen payments, and deadlines
+    that fell during a freeze, are left out.
     """
     return [ToPay(*row) for row in db.session.execute(*_to_order(by))]
 
 
 @built_once
 def _to_order(actor: Actor) -> Executable:
+    """Build the query that counts unordered payments and refunds per paying area (see `to_order`)."""
     where = (SubjectRow.path, SubjectRow.place_id)
     limit = select(func.max(Wait.due_at)).where(
         Wait.project_id == PaymentRequest.project_id,
@@ -161,13 +166,14 @@ def _to_order(actor: Actor) -> Executable:
 
 
 def to_decide(by: Actor) -> Sequence[Waiting]:
-    """Lines of the bank that wait for a decision, by account."""
+    """Return the number of unreconciled bank lines per area for which the actor does finance."""
     return [Waiting(*row) for row in db.session.execute(*_to_decide(by))]
 
 
 @built_once
 def _to_decide(actor: Actor) -> Executable:
-    kept = select(PayingAccount.id).where(_kept(actor)).correlate(None)  # else the lines of all are read
+    """Build the query that counts unmatched bank lines per area, excluding those awaiting review."""
+    kept = select(PayingAccount.id).where(_kept(actor)).correlate(None)  # avoids scanning all accounts' lines
     return (
         select(Place.name, Place.code, func.count())
         .select_from(BankLine)
@@ -179,25 +185,25 @@ def _to_decide(actor: Actor) -> Executable:
 
 
 class Work(NamedTuple):
-    """One account of a place, and what is open about it."""
+    """A paying account with its outstanding reconciliation work."""
 
     account: PayingAccount
     undecided: int
-    """Lines that nobody has said what they are."""
+    """The number of unmatched, unexplained lines."""
     on_the_way: int
-    """Payments that the bank has and its lines do not show."""
+    """The number of payments sent to the bank but not yet on a statement."""
     until: date | None
-    """The last day of its statements."""
+    """The last day covered by its statements."""
 
     @property
     def is_whole(self) -> bool:
-        """Whether the statements of an account that was replaced reach the day on which it was closed."""
+        """Whether the account has statements and, if it is closed, they reach its closing day."""
         closed = self.account.closed_at
         return self.until is not None and (closed is None or self.until >= closed.astimezone(ZONE).date())
 
 
 def accounts(place_id: int) -> Sequence[Work]:
-    """Every account a place paid from, the one in use first; each with its own open work: one statement."""
+    """Return an area's paying accounts, newest first, each with its outstanding work."""
     every = [Work(*row) for row in db.session.execute(*_accounts(place_id))]
     last = last_entered(one.account for one in every)
     reached = sorted((one.until, last[one.account.id].id) for one in every if one.until)
@@ -207,6 +213,9 @@ def accounts(place_id: int) -> Sequence[Work]:
 
 @built_once
 def _accounts(place_id: int) -> Executable:
+    """Build the query for an area's paying accounts with their unmatched lines, payments in transit and last
+    statement day.
+    """
     lines = select(func.count()).where(BankLine.account_id == PayingAccount.id, unmatched())
     shown = exists().where(
         BankMatch.posting_id == Posting.id,
@@ -236,7 +245,7 @@ def _accounts(place_id: int) -> Executable:
 
 
 def lacks_account(by: Actor) -> bool:
-    """Whether somebody's firm has a contract, but nowhere to be paid."""
+    """Return whether the actor's company has a contract but no usable or pending bank account."""
     live = exists().where(PayeeAccount.contractor_id == Contractor.id, counts(Contractor.name))
     query = (
         select(Contractor.id)
@@ -247,7 +256,7 @@ def lacks_account(by: Actor) -> bool:
 
 
 class ToEnter(NamedTuple):
-    """Money goes back to a contributor, and nobody knows where to."""
+    """A refund that cannot be paid because the contributor has no account on record."""
 
     name: str
     project: str
@@ -256,12 +265,13 @@ class ToEnter(NamedTuple):
 
 
 def to_enter(by: Actor) -> Sequence[ToEnter]:
-    """Contributions of somebody's places that go back, without an account."""
+    """Return the pending refunds in the actor's areas that have no payee account."""
     return [ToEnter(*row) for row in db.session.execute(*_to_enter(by))]
 
 
 @built_once
 def _to_enter(actor: Actor) -> Executable:
+    """Build the query for pending refunds in the actor's areas that have no payee account."""
     live = exists().where(PayeeAccount.pledge_id == Pledge.id, counts(Pledge.name))
     return (
         refunds_to_order()

@@ -1,4 +1,4 @@
-"""Forms of the bank's side: shape only."""
+"""Forms for banking. Business rules are checked by the commands."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _PERMIT = _l("照银行开户许可证填写，要写到支行。")
 
 
 class Account(Form):
-    """An account as the bank knows it."""
+    """The form for a bank account's details."""
 
     holder = StringField(_l("户名"), [required(), at_most(80)])
     bank = StringField(_l("开户行"), [required(), at_most(80)], description=_PERMIT)
@@ -48,7 +48,7 @@ _HEARD = _l("请对方报账号，您照着填；不要念给对方听。")
 
 
 class CalledBack(Form):
-    """What finance was told on the phone."""
+    """The call-back form for a contractor: the phone number dialled and the account number heard."""
 
     called = StringField(
         _l("拨打的电话"),
@@ -60,13 +60,13 @@ class CalledBack(Form):
 
 
 class HeardBack(Form):
-    """What a contributor said on the phone; its number stands in the agreement, on paper."""
+    """The call-back form for a contributor, whose phone number is in the paper agreement."""
 
     heard = StringField(_l("对方在电话里报的账号"), [required(), at_most(50)], description=_HEARD)
 
 
 class Reason(Form):
-    """An act that only needs its reason."""
+    """A form with only a required, non-public reason."""
 
     reason = TextAreaField(
         _l("理由"), [required(), at_most(500)], description=_l("给对方和审计员看，不公开。")
@@ -74,20 +74,19 @@ class Reason(Form):
 
 
 def _several(label: Any) -> SelectMultipleField:
+    """Return a checkbox-list field that does not validate its choices."""
     boxes = {"widget": widgets.ListWidget(prefix_label=False), "option_widget": widgets.CheckboxInput()}
-    return SelectMultipleField(
-        label, validate_choice=False, **boxes
-    )  # what is gone meanwhile the act refuses
+    return SelectMultipleField(label, validate_choice=False, **boxes)  # the command rejects stale choices
 
 
 class ChoosePayments(Form):
-    """Which payments go to the bank together."""
+    """The form for selecting the payments of a new order."""
 
     payments = _several(_l("本次付款的款项"))
 
 
 class NotPaid(Form):
-    """Which payments of an order the bank did not make, and why."""
+    """The form for reporting which payments of an order the bank did not make, and why."""
 
     payments = _several(_l("未付成功的款项"))
     reason = TextAreaField(
@@ -98,7 +97,7 @@ class NotPaid(Form):
 
 
 class Upload(Form):
-    """A statement, as online banking gives it."""
+    """The form for uploading a bank statement."""
 
     file = FileField(
         _l("对账单文件"),
@@ -118,7 +117,7 @@ class Upload(Form):
 
 
 class FindLike(Form):
-    """Which lines are alike."""
+    """The form for finding bank lines by counterparty and memo text."""
 
     who = StringField(_l("对方是"), [at_most(80)], description=_l("照流水里的户名填写；不管是谁的，不填。"))
     words = StringField(
@@ -127,7 +126,7 @@ class FindLike(Form):
 
 
 class ExplainTogether(Form):
-    """Many lines, one reason."""
+    """The form for explaining several bank lines with one reason."""
 
     lines = _several(_l("哪几笔"))
     ground = RadioField(
@@ -148,7 +147,7 @@ class ExplainTogether(Form):
 
 
 class Settle(Form):
-    """What a line of the bank is."""
+    """The form for matching or explaining one bank line."""
 
     what = RadioField(_l("这笔流水是什么"), [require_choice()])
     reason = TextAreaField(

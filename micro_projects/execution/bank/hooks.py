@@ -1,4 +1,4 @@
-"""What the bank's side answers and hears: a desk's lines, and where payments and refunds are on their way."""
+"""Hook implementations for banking: tasks, the bank status of payments and refunds, and the restore warning."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from micro_projects.web.access import may
 
 
 def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None) -> Markup:
-    """What a payment's page says once the ledger sent it out: one statement; up to four while a return waits."""
+    """Render the bank-status section of a payment's page; empty until the payment is released."""
     way = order_payments.way(payment.id) if payment.released_at else None
     if way is None:
         return Markup("")
@@ -43,7 +43,7 @@ def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None)
 
 
 def refund_parts(project: SubjectRow, actor: Actor | None) -> dict[int, Markup]:
-    """By pledge, where the money is that goes back to whoever contributed it: one statement."""
+    """Render the bank status of a project's refunds, keyed by pledge number."""
     ways = order_payments.refund_ways(project.id)
     return {
         number: Markup(  # nosec B704 - a template of ours, escaped there

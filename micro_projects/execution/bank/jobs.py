@@ -1,4 +1,7 @@
-"""What the clock does here: it compares each month, when finance has had time to bring the statement. It never pays."""
+"""The scheduled job that publishes each month's reconciliation after a grace period for importing statements.
+
+It never pays.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,9 @@ from micro_projects.kernel.jobs import Due, Job
 
 
 def months(now: datetime) -> Iterator[Due]:
-    """Months in which money moved, or a line was matched, since there is an account to compare with."""
+    """Yield a due job for each unpublished month from a cycle's first to its last posting or match, once it has a
+    paying account.
+    """
     compared = difference_queries.compared_cycles()
     if not compared:
         return
@@ -35,12 +40,13 @@ def months(now: datetime) -> Iterator[Due]:
 
 @lru_cache(maxsize=CYCLES)
 def _months(cycle_id: int, first: datetime, last: datetime, until: datetime) -> tuple[Due, ...]:
+    """Return a reconciliation job for each month from `first` to `last` that has ended by `until` (cached)."""
     ends = (end for _start, end in between(first, last) if end <= until)
     return tuple(Due(f"{cycle_id}:{end.isoformat()}", end + RECONCILED_AFTER) for end in ends)
 
 
 def reconcile(due: Due, now: datetime) -> None:
-    """Disclose one month."""
+    """Publish the bank reconciliation for the cycle and month in the job's key."""
     cycle_id, _, end = due.key.partition(":")
     reconcile_actions.reconcile(CLOCK_ACTOR, cycles.by_id(int(cycle_id)), datetime.fromisoformat(end), now)
 

@@ -1,7 +1,7 @@
-"""Accounts that money goes to and comes from, and the orders between them. Statements stand in ``statements.models``.
+"""Database models for bank accounts, payment orders and receipts. Statements are in ``statements.models``.
 
-No account's number stands here in clear: a payee's is sealed under the data key of whoever entered it, the
-community's own under a key of its row. What is compared is a keyed hash.
+Account numbers are encrypted: a payee's under the data key of the person who entered it, a paying account's under
+its own key. Comparisons use blind indexes.
 """
 
 from datetime import datetime
@@ -20,12 +20,12 @@ from micro_projects.kernel.money import Money
 
 
 def _one(name: str, *columns: str, where: str) -> Index:
-    """At most one row of these columns while a condition holds."""
+    """Return a partial unique index on `columns` for rows matching `where`."""
     return Index(name, *columns, unique=True, sqlite_where=text(where), postgresql_where=text(where))
 
 
 class PayeeAccount(HasState, Base):
-    """Where a firm is paid, or a contributor gets money back (收款账户): counts once finance called back."""
+    """A contractor's or contributor's bank account (收款账户), usable once finance has verified it by phone."""
 
     __tablename__ = "payee_account"
     __table_args__ = (
@@ -35,7 +35,7 @@ class PayeeAccount(HasState, Base):
         _one("uq_payee_account_entered", "contractor_id", where="state = 'entered'"),
         _one("uq_payee_account_pledge_confirmed", "pledge_id", where="state = 'confirmed'"),
         _one("uq_payee_account_pledge_entered", "pledge_id", where="state = 'entered'"),
-        # Two firms never share an account; whoever contributes to two projects has one for both.
+        # Contractors never share an account, but a contributor may use one for several pledges.
         _one(
             "uq_payee_account_number",
             "number_index",
@@ -53,25 +53,25 @@ class PayeeAccount(HasState, Base):
     contractor_id: Mapped[int | None] = mapped_column(ForeignKey("contractor.id"))
     pledge_id: Mapped[int | None] = mapped_column(ForeignKey("pledge.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
-    """Who entered it; it is sealed under their key."""
+    """The person who entered it, under whose key it is encrypted."""
     holder: Mapped[str]
-    """The firm's registered name then, which the bank compares; a contributor as they wish to be called."""
+    """The contractor's registered name at entry, which the bank checks, or the contributor's public name."""
     sealed: Mapped[bytes]
-    """Bank, its number in CNAPS, the account's number; a contributor's name as the bank knows it."""
+    """Encrypted `seals.Details`: bank, CNAPS code, account number and a contributor's name at the bank."""
     number_index: Mapped[bytes]
     tail: Mapped[str]
-    """The last four digits: all that is shown."""
+    """The last four digits, the only part displayed."""
     entered_at: Mapped[datetime]
     checked_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     checked_at: Mapped[datetime | None]
     called: Mapped[str] = mapped_column(default="")
-    """The number that was called back: the firm's public one. Of a contributor the agreement it stands in."""
+    """The contractor's phone number that finance called or, for a contributor, the agreement containing it."""
     reason: Mapped[str] = mapped_column(default="")
-    """Why it was refused."""
+    """The reason for rejection."""
 
 
 class PayingAccount(Base):
-    """The account that the projects of a place, and of all below it, are paid from (付款账户)."""
+    """The account from which the projects of an area and its sub-areas are paid (付款账户)."""
 
     __tablename__ = "paying_account"
     __table_args__ = (_one("uq_paying_account_open", "place_id", where="closed_at IS NULL"),)
@@ -89,7 +89,7 @@ class PayingAccount(Base):
 
 
 class PaymentOrder(HasState, Base):
-    """Released payments that go to the bank together (付款单)."""
+    """A batch of released payments sent to the bank together (付款单)."""
 
     __tablename__ = "payment_order"
     __table_args__ = (
@@ -102,16 +102,19 @@ class PaymentOrder(HasState, Base):
     account_id: Mapped[int] = mapped_column(ForeignKey("paying_account.id"), index=True)
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     number: Mapped[int]
-    """Counted within the place."""
+    """The sequence number within the area."""
     total: Mapped[Money]
     made_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     made_at: Mapped[datetime]
     reason: Mapped[str] = mapped_column(default="")
-    """Why it was called off."""
+    """The reason for cancellation."""
 
 
 class OrderedPayment(Base):
-    """A payment or a refund in an order, to the account that was confirmed then; in one order at most."""
+    """A payment or refund within an order, to the account confirmed at the time.
+
+    It is in at most one active order.
+    """
 
     __tablename__ = "ordered_payment"
     __table_args__ = (
@@ -127,17 +130,17 @@ class OrderedPayment(Base):
     order_id: Mapped[int] = mapped_column(ForeignKey("payment_order.id"))
     payment_id: Mapped[int | None] = mapped_column(ForeignKey("payment_request.id"))
     refund_id: Mapped[int | None] = mapped_column(ForeignKey("pledge_move.id"))
-    """What of a contribution goes back to whoever paid it."""
+    """The refund to a contributor, if this is not a payment."""
     account_id: Mapped[int] = mapped_column(ForeignKey("payee_account.id"))
     amount: Mapped[Money]
     dropped_at: Mapped[datetime | None]
-    """When its order was called off, or the bank did not pay it."""
+    """When the order was cancelled or the payment was reported unpaid."""
     unpaid: Mapped[str] = mapped_column(default="", server_default="")
-    """Why the bank did not pay it, though it had the order."""
+    """The reason the bank did not pay it despite receiving the order."""
 
 
 class PaymentReceipt(Base):
-    """The firm says that a payment arrived (收据)."""
+    """A contractor's confirmation that a payment arrived (收据)."""
 
     __tablename__ = "payment_receipt"
 
@@ -172,7 +175,8 @@ add_check_trigger(
         "OR NEW.holder <> OLD.holder OR NEW.sealed <> OLD.sealed OR NEW.tail <> OLD.tail"
     ),
 )
-# X7: only what the ledger paid out and did not take back goes to the bank, to the fen, to the firm's confirmed account.
+# X7: only unreversed ledger payments can be ordered, for the exact amount, to the contractor's confirmed
+# account.
 add_check_trigger(
     "ordered_payment_owed",
     "ordered_payment",
@@ -190,7 +194,7 @@ add_check_trigger(
         "WHERE a.id = NEW.account_id AND a.state = 'confirmed' AND r.id = NEW.payment_id))"
     ),
 )
-# What goes back to a contributor goes to the account confirmed for that contribution, as much as the ledger gave back.
+# A refund must match the ledger amount and go to the account confirmed for that pledge.
 add_check_trigger(
     "ordered_refund_owed",
     "ordered_payment",

@@ -1,4 +1,4 @@
-"""What the bank's side writes to firms."""
+"""Notification texts for banking."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reading accounts and orders."""
+"""Queries for bank accounts and payment orders."""
 
 from __future__ import annotations
 
@@ -40,23 +40,23 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 
 PAID_OUT = ("pay", "release_retention")
-"""The ledger's acts that send money to a firm."""
+"""The ledger posting types that pay a contractor."""
 LIVE = ("entered", "confirmed")
 SHOWN = exists().where(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None))
-"""Of a `Posting` in a query: a line of the bank shows it."""
+"""The SQL condition that a `Posting` is matched to a bank line."""
 
-# -- where firms and contributors are paid --------------------------------------------------------------
+# Payee accounts
 
 
 def live_accounts(*, contractor: int | None = None, pledge: int | None = None) -> dict[str, PayeeAccount]:
-    """The confirmed account of a firm, or for a contribution, and the change that waits, by state."""
+    """Return the confirmed and pending accounts of a contractor or pledge, keyed by state."""
     whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
     query = select(PayeeAccount).where(whose, PayeeAccount.state.in_(LIVE))
     return {account.state: account for account in db.session.scalars(query)}
 
 
 def last_called(contractor_id: int) -> str:
-    """The phone that finance reached the firm by last time; empty before the first."""
+    """Return the phone number last used to verify the contractor's account, or an empty string."""
     query = (
         select(PayeeAccount.called)
         .where(PayeeAccount.contractor_id == contractor_id, PayeeAccount.called != "")
@@ -67,7 +67,7 @@ def last_called(contractor_id: int) -> str:
 
 
 def is_used_elsewhere(account: PayeeAccount) -> bool:
-    """Whether another firm's confirmed account has the same number."""
+    """Return whether another contractor's confirmed account has the same number."""
     other = get_alias(PayeeAccount, "other")
     query = select(other.id).where(
         other.number_index == account.number_index,
@@ -78,7 +78,7 @@ def is_used_elsewhere(account: PayeeAccount) -> bool:
 
 
 class Served(NamedTuple):
-    """A firm, and a place of somebody's office that it has a contract in."""
+    """A contractor and one of the actor's finance areas in which it works."""
 
     firm: Contractor
     place_id: int
@@ -86,7 +86,10 @@ class Served(NamedTuple):
 
 
 def served(credit_code: str, by: Actor) -> Served:
-    """The firm, when it works in a place whose finance `by` keeps; refused (404) otherwise."""
+    """Return the contractor and an area where it works and `by` does finance.
+
+    Raises `Refused` (404) if there is none.
+    """
     works = working(in_places(by))
     query = (
         select(Contractor, works.c.place_id, works.c.path)
@@ -98,32 +101,32 @@ def served(credit_code: str, by: Actor) -> Served:
 
 
 def in_places(by: Actor) -> ColumnElement[bool]:
-    """Subjects in the places whose finance somebody keeps."""
+    """Return the SQL condition that a subject is in one of the actor's finance areas."""
     return in_or_below(SubjectRow.path, by.paths("finance"))
 
 
-# -- where money is paid from ---------------------------------------------------------------------------
+# Paying accounts
 
 
 def paying_account(place_id: int) -> PayingAccount | None:
-    """A place's own account in use."""
+    """Return the area's own open paying account, or None."""
     query = select(PayingAccount).where(PayingAccount.place_id == place_id, PayingAccount.closed_at.is_(None))
     return db.session.scalar(query)
 
 
 def accounts(place_id: int) -> Sequence[PayingAccount]:
-    """Every account a place paid from, the one in use first: an old one may still have something to be looked at."""
+    """Return the area's open and closed paying accounts, newest first."""
     query = select(PayingAccount).where(PayingAccount.place_id == place_id)
     return db.session.scalars(query.order_by(PayingAccount.id.desc())).all()
 
 
 def is_closed(account_id: int) -> bool:
-    """Whether another account pays instead of this one now."""
+    """Return whether the paying account has been replaced."""
     return db.session.get_one(PayingAccount, account_id).closed_at is not None
 
 
 def account_over(path: str) -> tuple[PayingAccount, str, str] | None:
-    """The account in use that pays for a place, with the code and name of the place that keeps it."""
+    """Return (open account, area code, area name) for the nearest paying account at or above `path`, or None."""
     query = (
         select(PayingAccount, Place.code, Place.name)
         .join(Place, Place.id == PayingAccount.place_id)
@@ -136,7 +139,7 @@ def account_over(path: str) -> tuple[PayingAccount, str, str] | None:
 
 
 def overlapping(place: Place) -> str | None:
-    """The name of another place whose account pays for this one, or for a part of it."""
+    """Return the name of an area above or below `place` that has an open paying account, or None."""
     near = or_(
         PayingAccount.path.in_(people.list_ancestor_paths(place.path)),
         PayingAccount.path.startswith(place.path, autoescape=True),
@@ -149,50 +152,53 @@ def overlapping(place: Place) -> str | None:
     return db.session.scalar(query.limit(1))
 
 
-# -- orders ---------------------------------------------------------------------------------------------
+# Payment orders
 
 
 class ToOrder(NamedTuple):
-    """A released payment, or money that goes back to a contributor, that is in no order yet."""
+    """A released payment or a refund that is not in an order yet."""
 
     id: int
-    """The payment's, or the movement's of the pledge."""
+    """The id of the payment request or, for a refund, of the pledge movement."""
     project: str
     title: str
     number: int
-    """The payment's within its project; a refund's posting."""
+    """The payment's number within its project, or the refund's posting number."""
     payee: str
     payee_code: str | int
-    """A firm's credit code; the number of the pledge."""
+    """The contractor's credit code, or the pledge number."""
     amount: Money
     due_at: datetime | None
-    """None: no day was promised."""
+    """None if there is no deadline."""
     account_id: int | None
-    """The payee's confirmed account; None: there is none."""
+    """The payee's confirmed account, or None."""
     tail: str | None
     changing: bool
-    """Whether a change of account waits for its call."""
+    """Whether a change of account awaits verification."""
     is_frozen: bool
-    """Whether a court or an audit stopped the project's money."""
+    """Whether a court or an audit has frozen the project's money."""
     is_refund: bool = False
 
     @property
     def code(self) -> str:
-        """What goes with it from end to end."""
+        """The end-to-end reference sent to the bank."""
         return (refund_code if self.is_refund else payment_code)(self.project, self.number)
 
     @property
     def is_ready(self) -> bool:
-        """Whether it can go to the bank now."""
+        """Whether it can be ordered now: the payee has a confirmed account and the money is not frozen."""
         return self.account_id is not None and not self.is_frozen
 
 
 def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
-    """Payments that the ledger sent out and nothing else settled, with what an order needs; `only` narrows them."""
+    """Build the query for released, unsettled payments in no active order, with `ToOrder`'s columns; `only` adds
+    filters.
+    """
     account, waiting, back = aliased(PayeeAccount), aliased(PayeeAccount), aliased(Posting)
     debit, released = aliased(LedgerAccount), PaymentRequest.state == "released"
     ordered = (OrderedPayment.payment_id == PaymentRequest.id) & OrderedPayment.dropped_at.is_(None)
-    left = select(PaymentRequest.id).where(*only, ~exists().where(ordered))  # these first, not the ledger
+    # filter before joining the ledger
+    left = select(PaymentRequest.id).where(*only, ~exists().where(ordered))
     reversed_ = exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id)
     changes = exists().where(
         waiting.contractor_id == Contractor.id, waiting.state == inline_literal("entered")
@@ -225,7 +231,9 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
 
 
 def refunds_to_order() -> Select[*tuple[Any, ...]]:
-    """What the ledger gave back to contributors, in the columns of `left_to_order`."""
+    """Build the query for refunds to contributors that are in no active order, with the same columns as
+    `left_to_order`.
+    """
     account, waiting, debit = aliased(PayeeAccount), aliased(PayeeAccount), aliased(LedgerAccount)
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     changes = exists().where(waiting.pledge_id == Pledge.id, waiting.state == inline_literal("entered"))
@@ -252,44 +260,46 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
         .join(Project, Project.id == Pledge.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .outerjoin(account, (account.pledge_id == Pledge.id) & usable(account, Pledge.name))
-        .where(PledgeMove.id.in_(went_back), ~SHOWN, is_not_reversed())  # begun with these, not the ledger
+        .where(PledgeMove.id.in_(went_back), ~SHOWN, is_not_reversed())  # filter before joining the ledger
         .order_by(PledgeMove.id)
     )
 
 
 def pledge_of(refund_id: int | None) -> Pledge:
-    """Whose contribution a movement of a pledge is."""
+    """Return the pledge to which a refund movement belongs."""
     query = select(Pledge).join(PledgeMove, PledgeMove.pledge_id == Pledge.id)
     return db.session.scalars(query.where(PledgeMove.id == refund_id)).one()
 
 
 MOST_IN_ORDER = 200
-"""So many are offered for one order."""
+"""The maximum number of payments offered for one order."""
 
 
 def to_order(path: str) -> Sequence[ToOrder]:
-    """What waits for an order in a place and below it: payments, soonest due first, then what goes back."""
+    """Return the unordered payments (earliest due first) and then refunds in and below an area."""
     firms, others = db.session.execute(*_to_pay(path)), db.session.execute(*_to_refund(path))
     return [*(ToOrder(*row) for row in firms), *(ToOrder(*row)._replace(is_refund=True) for row in others)]
 
 
 @built_once
 def _to_pay(path: str) -> Executable:
+    """Build the query for unordered payments in and below an area."""
     return left_to_order(PaymentRequest.project_id.in_(subjects_below("project", [path])))
 
 
 @built_once
 def _to_refund(path: str) -> Executable:
+    """Build the query for unordered refunds in and below an area."""
     return refunds_to_order().where(starts_with(SubjectRow.path, path))
 
 
 def next_number(model: type[PaymentOrder | BankStatement], place_id: int) -> int:
-    """The number of a place's next order or statement."""
+    """Return the area's next order or statement number."""
     return (db.session.scalar(select(func.max(model.number)).where(model.place_id == place_id)) or 0) + 1
 
 
 def orders(place_id: int, before: int = 0, limit: int = 31) -> Sequence[tuple[PaymentOrder, int]]:
-    """A place's orders with how many payments each holds, newest first."""
+    """Return a page of an area's (order, number of payments), newest first, starting below order number `before`."""
     size = (
         select(func.count()).where(OrderedPayment.order_id == PaymentOrder.id).correlate(PaymentOrder)
     ).scalar_subquery()
@@ -301,13 +311,13 @@ def orders(place_id: int, before: int = 0, limit: int = 31) -> Sequence[tuple[Pa
 
 
 def order(place_id: int, number: int) -> PaymentOrder:
-    """One order; refused (404) when there is none."""
+    """Return an area's payment order by number. Raises `Refused` (404) if there is none."""
     query = select(PaymentOrder).where(PaymentOrder.place_id == place_id, PaymentOrder.number == number)
     return require_found(db.session.scalar(query), NO_SUCH)
 
 
 class InOrder(NamedTuple):
-    """A payment or a refund in an order, where it goes, and what may have changed since."""
+    """A payment or refund in an order, with its payee account and current status."""
 
     ordered: OrderedPayment
     project: str
@@ -318,35 +328,38 @@ class InOrder(NamedTuple):
     wrapped: bytes | None
     is_reversed: bool
     is_shown: bool
-    """Whether the bank has paid it already."""
+    """Whether a statement shows it as paid."""
     is_frozen: bool
 
     @property
     def code(self) -> str:
-        """What goes with it from end to end."""
+        """The end-to-end reference sent to the bank."""
         return (refund_code if self.ordered.refund_id else payment_code)(self.project, self.number)
 
     @property
     def is_out(self) -> bool:
-        """Whether it is still in this order: neither called off nor left unpaid by the bank."""
+        """Whether it is still in this order: neither cancelled nor reported unpaid."""
         return self.ordered.dropped_at is None
 
     @property
     def still_holds(self) -> bool:
-        """Whether it may go to the bank as it was ordered."""
+        """Whether it can still be paid as ordered: the account is usable and the payment is not reversed, paid or
+        frozen.
+        """
         usable = self.account.state == "confirmed" and self.account.holder == self.payee
         stopped = self.is_reversed or self.is_shown or self.is_frozen
         return usable and self.wrapped is not None and not stopped
 
 
 def in_order(order_id: int) -> Sequence[InOrder]:
-    """An order's payments and refunds: two statements."""
+    """Return an order's payments and refunds, in the order they were added."""
     rows = [*db.session.execute(*_payments_in(order_id)), *db.session.execute(*_refunds_in(order_id))]
     return sorted((InOrder(*row) for row in rows), key=lambda line: line.ordered.id)
 
 
 @built_once
 def _payments_in(order_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for an order's contractor payments, with the columns of `InOrder`."""
     back = exists().where(Posting.act == "reverse", Posting.voucher_id == OrderedPayment.payment_id)
     shown = exists().where(
         Posting.act.in_(PAID_OUT),
@@ -379,6 +392,7 @@ def _payments_in(order_id: int) -> Select[*tuple[Any, ...]]:
 
 @built_once
 def _refunds_in(order_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for an order's refunds, with the columns of `InOrder`."""
     debit = aliased(LedgerAccount)
     return (
         select(

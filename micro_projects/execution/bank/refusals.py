@@ -1,4 +1,4 @@
-"""Why an act of the bank's side is refused, and what to do next."""
+"""Business-rule errors for banking."""
 
 from __future__ import annotations
 

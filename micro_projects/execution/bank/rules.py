@@ -1,4 +1,4 @@
-"""The bank's side of X7: who is paid where, which order holds a payment, which line of the bank is which posting."""
+"""Pure banking rules (X7): state machines, payment reference codes and matching bank lines to ledger postings."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ PAYEE_ACCOUNT = Machine(
     (
         step("entered", "confirm", "confirmed", "finance", "X7"),
         step("entered", "refuse", "refused", "finance", "X7"),
-        # officer and worker: the account that a contribution goes back to
+        # Officers and community workers enter contributors' refund accounts.
         step("entered", "replace", "replaced", "contractor officer worker", "X7"),
         step("confirmed", "replace", "replaced", "finance", "X7"),
     ),
@@ -36,7 +36,7 @@ ORDER = Machine(
     (
         step("made", "send", "sent", "finance", "X7"),
         step("made", "call_off", "called_off", "finance", "X7"),
-        # nothing of it was paid; a part that was not leaves it as it is
+        # Only if nothing was paid; a partly paid order stays "sent".
         step("sent", "turn_down", "turned_down", "finance", "X7"),
     ),
     finals=("sent", "called_off", "turned_down"),
@@ -56,62 +56,67 @@ GROUNDS = {
     "other_money": N_("与民生微实事无关的收支"),
     "bank_error": N_("银行记错，已由银行更正"),
 }
-"""Why a line of the bank has no posting in the ledger, as everybody reads it."""
+"""Public labels for the reasons a bank line has no ledger posting."""
 SENT_BACK = "sent_back"
 STRUCK = "struck"
 SAID_GROUNDS = GROUNDS | {
     SENT_BACK: N_("付出的钱被银行退回，一出一进"),
     STRUCK: N_("与冲销的登记同额，可能确实到了账"),
 }
-"""The same with what is only said of two lines together, and what stands against a counter-entry."""
+"""`GROUNDS` plus the two derived reasons: returned by the bank, and equal to a cancelled posting."""
 
 OUTSIDE = frozenset({"grant", "contributed", "paid", "returned"})
-"""Ledger accounts whose money is not in the bank account: what goes there or comes from there, the bank shows."""
+"""Ledger account kinds outside the bank account. Transfers to or from them must appear on a statement."""
 SHOWN_WITHIN = timedelta(days=7)
-"""So long after the ledger moved money the bank may still be silent; after that it is late."""
+"""How long a ledger movement may take to appear on a statement before it counts as late."""
 RECONCILED_AFTER = timedelta(days=10)
-"""So long after a month's end the comparison is disclosed: finance has its statement by then."""
+"""The delay between a month's end and publishing its reconciliation, so that finance can import the statement."""
 EARLIEST, LATEST = timedelta(days=3), timedelta(days=30)
-"""How long before and after the ledger's day a line may be found by amount and name."""
+"""How far before and after the ledger date a line can be matched by amount and name."""
 
 
-# -- accounts -------------------------------------------------------------------------------------------
+# Accounts
 
 
 def digits(typed: str) -> str:
-    """An account number without the spaces and hyphens that people group it by."""
+    """Return an account number with its width normalised and spaces and hyphens removed."""
     return re.sub(r"[\s\-]", "", normalize("NFKC", typed))
 
 
 def is_account_number(number: str) -> bool:
-    """Whether it could be one of a bank in China."""
+    """Return whether `number` is a plausible Chinese bank account number: 8 to 32 digits."""
     return re.fullmatch(r"[0-9]{8,32}", number) is not None
 
 
 def same_name(one: str, other: str) -> bool:
-    """Whether two names are the same but for width, case and spaces: banks print brackets of either width."""
+    """Return whether two names are equal, ignoring character width, case and whitespace."""
     return plain_name(one) == plain_name(other)
 
 
 def plain_name(name: str) -> str:
-    """A name as it is compared."""
+    """Normalise a name for comparison: NFKC, no whitespace, case-folded."""
     return re.sub(r"\s", "", normalize("NFKC", name)).casefold()
 
 
 MOST_TOGETHER = 200
-"""How many lines of the bank are ticked at once; a rule takes all."""
+"""The maximum number of bank lines selectable at once. Saved rules have no such limit."""
 FEWEST_SIGNS = 2
-"""So many signs a rule for lines needs at least, when it names nobody."""
+"""The minimum memo length for a saved rule that names no counterparty."""
 
 
 def is_like(who: str, words: str, name: str, text: str) -> bool:
-    """Whether a line that names `name` and says `text` is one of `who` (empty: of anybody) that says `words`."""
+    """Return whether a bank line's counterparty `name` equals `who` (empty matches anyone) and its memo `text`
+    contains `words`.
+    """
     named = not plain_name(who) or plain_name(who) == plain_name(name)
     return named and plain_name(words) in plain_name(text)
 
 
 def find_months_above(limit: Money, explained: Iterable[tuple[date, Money]]) -> set[date]:
-    """The months, by their first day, in which these lines total more than `limit`. Receipts do not offset payments."""
+    """Return the first day of each month in which the lines total more than `limit`.
+
+    Receipts do not offset payments.
+    """
     totals: dict[date, int] = {}
     for booked_on, amount in explained:
         month = booked_on.replace(day=1)
@@ -120,30 +125,30 @@ def find_months_above(limit: Money, explained: Iterable[tuple[date, Money]]) -> 
 
 
 def next_month(day: date) -> date:
-    """The first day of the month after `day`."""
+    """Return the first day of the month after `day`."""
     return (day.replace(day=1) + timedelta(days=31)).replace(day=1)
 
 
-# -- orders ---------------------------------------------------------------------------------------------
+# Orders
 
 
 def payment_code(project: str, number: int) -> str:
-    """What goes with a payment from end to end: ``FT-LH-2026-003-P2``, in the order and back in the statement."""
+    """Return a payment's end-to-end bank reference, such as ``FT-LH-2026-003-P2``."""
     return f"{project}-P{number}"
 
 
 def refund_code(project: str, number: int) -> str:
-    """What goes with money back to a contributor: ``FT-LH-2026-003-R17``, after its posting's number."""
+    """Return a refund's end-to-end bank reference from its posting number, such as ``FT-LH-2026-003-R17``."""
     return f"{project}-R{number}"
 
 
 def order_code(place: str, number: int) -> str:
-    """What people and the bank call an order: ``FT-LH-F7``."""
+    """Return a payment order's reference, such as ``FT-LH-F7``."""
     return f"{place}-F{number}"
 
 
 def is_order_code(code: str) -> bool:
-    """Whether one of `codes_in` names a whole order, and no single payment or refund."""
+    """Return whether a reference code denotes an order rather than a single payment or refund."""
     return code.rpartition("-")[2].startswith("F")
 
 
@@ -151,7 +156,7 @@ _CODE = re.compile(r"(?<![A-Z0-9])([A-Z][A-Z0-9]*(?:-[A-Z0-9]+)*-[PRF][0-9]{1,6}
 
 
 def codes_in(text: str) -> frozenset[str]:
-    """The payments, refunds and orders that a text of the bank names."""
+    """Return the payment, refund and order reference codes found in a bank memo."""
     return frozenset(_CODE.findall(normalize("NFKC", text).upper()))
 
 
@@ -160,39 +165,39 @@ _SENT_BACK = re.compile(_BACK, re.IGNORECASE)
 
 
 def says_sent_back(text: str) -> bool:
-    """Whether the bank says that money it had sent came back."""
+    """Return whether a bank memo says that a payment was returned."""
     return _SENT_BACK.search(text) is not None
 
 
-# -- which line is which posting ------------------------------------------------------------------------
+# Matching bank lines to postings
 
 
 @dataclass(frozen=True, slots=True)
 class Movement:
-    """What the ledger says went in (above zero) or out of the bank account, and the bank has not shown yet."""
+    """A ledger movement into (positive) or out of the bank account that no statement shows yet."""
 
     key: str
-    """Its first posting, as people quote it: ``FT-LH-2026:17``."""
+    """The reference of its first posting, such as ``FT-LH-2026:17``."""
     postings: tuple[int, ...]
     act: str
     amount: Money
     on: date
     title: str = ""
-    """What it was for, as its page is called."""
+    """The project's title."""
     code: str = ""
-    """A payment's code, a refund's or an order's."""
+    """The payment, refund or order reference."""
     payment_id: int | None = None
     refund_id: int | None = None
-    """The pledge's movement, when money goes back to whoever contributed it."""
+    """The pledge movement's id, for a refund to a contributor."""
     names: frozenset[bytes] = frozenset()
     """Blind indexes of the payee's name and account."""
     parts: tuple[Movement, ...] = ()
-    """The payments of an order that the bank may book as one sum."""
+    """For an order that the bank may book as one sum, its individual payments."""
 
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """A line of the bank as it is compared."""
+    """A bank line reduced to the fields used for matching."""
 
     id: int
     amount: Money
@@ -200,11 +205,13 @@ class Shown:
     codes: frozenset[str] = frozenset()
     names: frozenset[bytes] = frozenset()
     returned_id: int | None = None
-    """The payment that came back with it."""
+    """The id of the payment that this line returns."""
 
 
 def fits(line: Shown, movement: Movement) -> bool:
-    """Whether a line surely speaks of a movement: its code, or amount, name and day."""
+    """Return whether a bank line matches a ledger movement: equal amount, and the same code, returned payment or
+    name and date.
+    """
     if line.amount != movement.amount:
         return False
     if movement.code and movement.code in line.codes:
@@ -218,9 +225,9 @@ def fits(line: Shown, movement: Movement) -> bool:
 def pairs(
     lines: Sequence[Shown], movements: Sequence[Movement], never: Collection[tuple[int, int]] = ()
 ) -> list[tuple[Shown, Movement]]:
-    """Lines with the one movement each fits, where no other line fits it as well: whatever is not unique is left.
+    """Return the unambiguous one-to-one matches between bank lines and ledger movements.
 
-    `never` are lines and postings that a person has told apart.
+    `never` holds (line id, posting id) pairs that a person has ruled out.
     """
     of_sum: dict[Money, list[Movement]] = {}
     for movement in movements:
@@ -241,6 +248,7 @@ def pairs(
 
 
 def _counted(keys: Iterable[int]) -> dict[int, int]:
+    """Count the occurrences of each key."""
     counts: dict[int, int] = {}
     for key in keys:
         counts[key] = counts.get(key, 0) + 1
@@ -248,13 +256,13 @@ def _counted(keys: Iterable[int]) -> dict[int, int]:
 
 
 def candidates(line: Shown, movements: Sequence[Movement]) -> list[Movement]:
-    """What a person may choose from for a line: the same amount, likeliest first."""
+    """Return the ledger movements with the line's amount for manual matching, likeliest first."""
     same = [movement for movement in movements if movement.amount == line.amount]
     return sorted(same, key=lambda m: (not fits(line, m), abs((m.on - line.on).days)))
 
 
 def without_undone(movements: Sequence[Movement]) -> list[Movement]:
-    """Without payments that were reversed before the bank ever heard of them: together they are nothing."""
+    """Return the movements without payments that are cancelled out by their own reversal."""
     sums: dict[int, int] = {}
     for movement in movements:
         if movement.payment_id is not None:
@@ -263,10 +271,10 @@ def without_undone(movements: Sequence[Movement]) -> list[Movement]:
 
 
 def went_out(amounts: Iterable[Money]) -> Money:
-    """What left the account in all, as a sum above zero."""
+    """Return the total of the outgoing (negative) amounts as a positive sum."""
     return -Money.sum(amount for amount in amounts if amount < ZERO)
 
 
 def came_in(amounts: Iterable[Money]) -> Money:
-    """What came in in all."""
+    """Return the total of the incoming (positive) amounts."""
     return Money.sum(amount for amount in amounts if amount > ZERO)

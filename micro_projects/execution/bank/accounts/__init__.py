@@ -1,1 +1,1 @@
-"""Accounts that money goes to and comes from."""
+"""Payee and paying bank accounts: entry, call-back verification and encryption. Start with `actions.py`."""

@@ -1,4 +1,7 @@
-"""X7: where money goes. A changed account counts only after finance called back: that is how money is stolen."""
+"""Commands for bank accounts (X7).
+
+To prevent payment fraud, a payee account is used only after finance verifies it by phone.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +31,11 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 
 
 def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> PayeeAccount:
-    """The firm says where it is paid. The account confirmed before stays in use until this one is."""
+    """Record and return the contractor's new bank account, pending verification.
+
+    The previously confirmed account stays in use until then. Raises `Refused` if `holder` is not the contractor's
+    registered name.
+    """
     office = require_found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
     permit(by, "bank.enter_account", office.place_id, office.path)
     firm = require_found(award_queries.contractor_of(by.id), refusals.NO_FIRM)
@@ -49,7 +56,10 @@ def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> Pa
 def enter_refund_account(
     by: Actor, project: SubjectRow, pledge: Pledge, details: Details, now: datetime
 ) -> PayeeAccount:
-    """Where a contribution goes back to, as the agreement on paper says: an organisation's own account only."""
+    """Record and return the account to which a contribution is refunded, pending verification.
+
+    Raises `Refused` if an organisation's account is in another name.
+    """
     permit(by, "bank.enter_refund_account", project.place_id, project.path)
     typed = details.holder
     is_theirs = pledge.party != "organisation" or rules.same_name(typed, pledge.name)
@@ -66,7 +76,11 @@ def _enter(
     now: datetime,
     **whose: int | None,
 ) -> tuple[PayeeAccount, bool]:
-    """The account, and whether it waits for a call: going back to the one in use needs none."""
+    """Store a payee account, replacing any pending one, and return (account, is new).
+
+    Re-entering the confirmed account only cancels the pending change. Raises `Refused` for an invalid number or an
+    unchanged account.
+    """
     number, bank_code = rules.digits(details.number), rules.digits(details.bank_code)
     details = replace(details, number=number, bank_code=bank_code)
     require(rules.is_account_number(number), refusals.NOT_A_NUMBER)
@@ -97,6 +111,7 @@ def _enter(
 
 
 def _same(live: dict[str, PayeeAccount], holder: str, details: Details) -> PayeeAccount | None:
+    """Return the account in `live` with the same holder and decrypted details, or None."""
     for account in live.values():
         wrapped = people.key_of(account.person_id)
         if wrapped is None or account.holder != holder:
@@ -114,7 +129,12 @@ def confirm_account(
     called: str,
     now: datetime,
 ) -> None:
-    """Finance called the payee back, on a number known before, and was told the same account."""
+    """Confirm a payee account after finance's call-back, replacing the previous one, and notify the payee.
+
+    `called` is the previously known phone number (for a contributor, the agreement containing it) and `heard` the
+    account number given on the call. Raises `Refused` if that differs, another contractor uses the account, or the
+    actor entered it or has a conflict of interest.
+    """
     permit(by, "bank.check_account", whose.place_id, whose.path)
     require(by.id != account.person_id, NOT_ALLOWED)
     require_untied(by.id, account.contractor_id, now)
@@ -134,7 +154,7 @@ def confirm_account(
 def refuse_account(
     by: Actor, whose: queries.Served | SubjectRow, account: PayeeAccount, reason: str, now: datetime
 ) -> None:
-    """The payee did not know of it, or said another number."""
+    """Reject a payee account that failed the call-back and send a notification with the reason."""
     permit(by, "bank.check_account", whose.place_id, whose.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     account.checked_by, account.checked_at, account.reason = by.id, now, reason
@@ -146,6 +166,7 @@ def refuse_account(
 def _tell(
     whose: queries.Served | SubjectRow, account: PayeeAccount, sentence: Sentence, now: datetime
 ) -> None:
+    """Notify the contractor, or the person who entered a refund account, of the verification result."""
     if isinstance(whose, SubjectRow):
         inbox.send_notification([account.person_id], sentence, f"/projects/{whose.code}/sources", now)
     else:
@@ -153,7 +174,10 @@ def _tell(
 
 
 def open_account(by: Actor, place: Place, holder: str, details: Details, now: datetime) -> PayingAccount:
-    """The account that a place's projects are paid from; the one before is closed."""
+    """Register and return the account that pays an area's projects, closing the previous one.
+
+    Raises `Refused` if the number is invalid or an area above or below already has an account.
+    """
     permit(by, "bank.open_account", place.id, place.path)
     details = Details(rules.digits(details.number), details.bank, rules.digits(details.bank_code))
     require(rules.is_account_number(details.number), refusals.NOT_A_NUMBER)

@@ -1,4 +1,4 @@
-"""Whether an account can be paid to, and what became of one that is not in use."""
+"""Queries for usable and rejected payee accounts and for replaced paying accounts."""
 
 from __future__ import annotations
 
@@ -18,33 +18,39 @@ from micro_projects.extensions import db
 
 
 def usable(account: Any, payee: Any) -> ColumnElement[bool]:
-    """It is confirmed, in its payee's name of today, and its number was not erased with whoever entered it."""
+    """Return the SQL condition that an account is confirmed, is in the name `payee` and can still be decrypted.
+
+    Erasing the person who entered it destroys its key.
+    """
     key = exists().where(PersonKey.person_id == account.person_id, PersonKey.wrapped.is_not(None))
     return and_(account.state == inline_literal("confirmed"), account.holder == payee, key.correlate(account))
 
 
 def counts(payee: Any) -> ColumnElement[bool]:
-    """Of a `PayeeAccount` in a query: it is usable, or waits for its call."""
+    """Return the SQL condition that a `PayeeAccount` is usable for `payee` or awaits verification."""
     return (PayeeAccount.state == inline_literal("entered")) | usable(PayeeAccount, payee)
 
 
 def counting(
     payee: str, *, contractor: int | None = None, pledge: int | None = None
 ) -> dict[str, PayeeAccount]:
-    """Those of a firm or a contribution, by state."""
+    """Return the usable and pending accounts of a contractor or pledge, keyed by state."""
     whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
     return {one.state: one for one in db.session.scalars(select(PayeeAccount).where(whose, counts(payee)))}
 
 
 def refused(*, contractor: int | None = None, pledge: int | None = None) -> PayeeAccount | None:
-    """The account entered last for a firm or a contribution, when it did not pass the call."""
+    """Return the latest account of a contractor or pledge if it was rejected, otherwise None."""
     whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
     last = db.session.scalar(select(PayeeAccount).where(whose).order_by(PayeeAccount.id.desc()).limit(1))
     return last if last is not None and last.state == "refused" else None
 
 
 def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
-    """By a paying account's id, the last that its place entered with its number: at the bank they are one."""
+    """Map each paying account's id to its area's latest record with the same account number.
+
+    To the bank those records are one account.
+    """
     in_order = sorted(accounts, key=lambda one: one.id)
     keys = {one: (one.place_id, seals.details(one.wrapped, seals.OWN, one.sealed).number) for one in in_order}
     last = {key: one for one, key in keys.items()}
@@ -52,7 +58,7 @@ def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
 
 
 def working(there: ColumnElement[bool]) -> Subquery:
-    """Firms that work, under a contract or mending, for projects whose subjects are `there`, and where."""
+    """Build a subquery of (contractor, project, area) for contracts and repair jobs whose project matches `there`."""
     each = (
         select(model.contractor_id, model.project_id, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == model.project_id)

@@ -1,4 +1,4 @@
-"""Where a contribution goes back to: entered from the agreement by one, heard on the phone by another."""
+"""Views for entering and verifying a contributor's refund account. Two different people do these steps."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ from micro_projects.web.context import get_actor
 
 
 def _mine(code: str, number: int, act: str) -> tuple[SubjectRow, Pledge]:
-    """The contribution, when somebody may do this act in its project's place; refused otherwise."""
+    """Return the project and its pledge `number`.
+
+    Raises `Refused` if the current user lacks permission `act` there.
+    """
     project = pledges.project(code)
     require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
     return project, pledges.one(project.id, number).pledge
@@ -33,12 +36,13 @@ def _mine(code: str, number: int, act: str) -> tuple[SubjectRow, Pledge]:
 @bp.route("/projects/<code>/sources/<int:number>/account", methods=["GET", "POST"])
 @allow("bank.enter_refund_account")
 def refund_account(code: str, number: int) -> Any:
-    """Write down where a contributor gets money back."""
+    """Show or process the form for entering a contributor's refund account."""
     project, pledge = _mine(code, number, "bank.enter_refund_account")
     form = Account(holder=pledge.name if pledge.party == "organisation" else "")
     form.bank.description = _("照出资协议填写，要写到支行。")
 
     def details() -> Details:
+        """Return the account details submitted in the form."""
         typed = form.number.data, form.bank.data, form.bank_code.data, form.holder.data
         return Details(*(one or "" for one in typed))
 
@@ -58,7 +62,7 @@ def refund_account(code: str, number: int) -> Any:
 @bp.route("/projects/<code>/sources/<int:number>/account/check", methods=["GET", "POST"])
 @allow("bank.check_account")
 def check_refund_account(code: str, number: int) -> Any:
-    """Finance calls the contributor back."""
+    """Show or process the form on which finance verifies a refund account by call-back."""
     project, pledge = _mine(code, number, "bank.check_account")
     live = account_queries.counting(pledge.name, pledge=pledge.id)
     said = {"pledge": pledge, "live": live, "sources": url_for("funds.sources", code=code)}
@@ -83,7 +87,7 @@ def check_refund_account(code: str, number: int) -> Any:
 @bp.route("/projects/<code>/sources/<int:number>/account/refuse", methods=["GET", "POST"])
 @allow("bank.check_account")
 def refuse_refund_account(code: str, number: int) -> Any:
-    """The contributor said another number, or could not be reached by the agreement's."""
+    """Show or process the form for rejecting a refund account that failed the call-back."""
     project, pledge = _mine(code, number, "bank.check_account")
     return refusal_pages.refuse(
         project,

@@ -1,4 +1,4 @@
-"""The page on which finance says that an account did not pass the call: that very account, and no later one."""
+"""The shared page on which finance rejects a payee account."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ from micro_projects.web.context import get_actor
 
 
 def refuse(whose: queries.Served | SubjectRow, waiting: PayeeAccount | None, back: str, **words: Any) -> Any:
-    """Show the form, or refuse the account that it was shown for."""
+    """Show or process the form that rejects the pending account.
+
+    Raises `Refused` if none is pending or another account was entered after the form was shown.
+    """
     account, form = require_found(waiting, refusals.NOT_WAITING), Reason()
     meant = f"{account.tail} {account.entered_at.isoformat()}"
     require(request.form.get("meant", meant) == meant, refusals.ENTERED_ANEW, tail=account.tail)

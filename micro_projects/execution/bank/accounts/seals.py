@@ -1,4 +1,4 @@
-"""What is kept sealed here, and the keyed hashes by which it is compared without being opened."""
+"""Encryption of bank details, and blind indexes for comparing them without decryption."""
 
 from __future__ import annotations
 
@@ -10,23 +10,23 @@ from micro_projects.community.people import queries as people
 from micro_projects.execution.bank.rules import digits, plain_name
 
 PAYEE, OWN, LINE, RULE = "payee_account", "paying_account", "bank_line", "bank_rule"
-"""What the vault binds each to."""
+"""Context labels that bind each ciphertext to its purpose."""
 
 
 @dataclass(frozen=True, slots=True)
 class Details:
-    """An account as the bank knows it."""
+    """A bank account's details in plain text."""
 
     number: str
     bank: str
     bank_code: str = ""
     holder: str = ""
-    """A contributor's name as the bank knows it; other names stand beside the sealed part."""
+    """A contributor's name at the bank. Other holders' names are stored unencrypted."""
 
 
 @dataclass(frozen=True, slots=True)
 class Words:
-    """What a line of the bank says beside its sum."""
+    """The text of a bank statement line: counterparty name and account, memo and serial number."""
 
     name: str
     number: str
@@ -35,41 +35,41 @@ class Words:
 
 
 def seal(wrapped: bytes, kind: str, what: Details | Words) -> bytes:
-    """Seal it under a wrapped key."""
+    """Encrypt account details or statement text under the wrapped key, bound to `kind`."""
     return people.vault().seal(wrapped, kind, json.dumps(asdict(what), ensure_ascii=False))
 
 
 def details(wrapped: bytes, kind: str, sealed: bytes) -> Details:
-    """An account in clear. The caller's act journals it."""
+    """Decrypt an account's details. The caller is responsible for the audit entry."""
     return Details(**json.loads(people.vault().open(wrapped, kind, sealed)))
 
 
 def words(wrapped: bytes, sealed: bytes) -> Words:
-    """A line's words, for finance."""
+    """Decrypt the text of a bank statement line."""
     return Words(**json.loads(people.vault().open(wrapped, LINE, sealed)))
 
 
 def reader(wrapped: bytes) -> Callable[[bytes], Words]:
-    """What opens the words of many lines of one statement."""
+    """Return a function that decrypts many lines of one statement, unwrapping the key once."""
     open_ = people.vault().opener(wrapped)
     return lambda sealed: Words(**json.loads(open_(LINE, sealed)))
 
 
 def likeness(wrapped: bytes, sealed: bytes) -> Words:
-    """Whom and what a remembered rule speaks of, in clear."""
+    """Decrypt the counterparty and memo pattern of a saved explanation rule."""
     return Words(**json.loads(people.vault().open(wrapped, RULE, sealed)))
 
 
 def name_index(name: str) -> bytes:
-    """A name, to be compared."""
+    """Return the blind index (keyed hash) of a normalised account holder name."""
     return people.vault().index("bank_name", plain_name(name))
 
 
 def number_index(number: str) -> bytes:
-    """An account's number, to be compared."""
+    """Return the blind index (keyed hash) of a normalised account number."""
     return people.vault().index("bank_number", digits(number))
 
 
 def tail(number: str) -> str:
-    """All that is shown of a number."""
+    """Return the last four digits of an account number, the only part ever displayed."""
     return number[-4:]

@@ -1,4 +1,4 @@
-"""Where firms are paid and where money is paid from: entered by one, heard on the phone by another."""
+"""Views for entering and verifying contractors' bank accounts and for registering the paying account."""
 
 from __future__ import annotations
 
@@ -24,17 +24,19 @@ from micro_projects.web.context import get_actor, now
 
 
 def _details(form: Account) -> Details:
+    """Return the account details submitted in the form."""
     return Details(form.number.data or "", form.bank.data or "", form.bank_code.data or "")
 
 
 def _can_be_paid(firm: Contractor) -> bool:
+    """Return whether the contractor has a confirmed, usable bank account."""
     return "confirmed" in account_queries.counting(firm.name, contractor=firm.id)
 
 
 @bp.route("/contractor/account", methods=["GET", "POST"])
 @allow("bank.enter_account")
 def firm_account() -> Any:
-    """A firm's own: where it is paid, and what waits for the call."""
+    """Show or process the form on which a contractor enters its bank account."""
     firm = award_queries.contractor_of(get_actor().id)
     if firm is None:
         return redirect(url_for("projects.register_contractor"), 303)
@@ -54,7 +56,7 @@ def firm_account() -> Any:
 @bp.route("/contractors/<credit_code>/account", methods=["GET", "POST"])
 @allow("bank.check_account")
 def check_account(credit_code: str) -> Any:
-    """Finance calls the firm back."""
+    """Show or process the form on which finance verifies a contractor's account by call-back."""
     firm = queries.served(credit_code, get_actor())
     live = queries.live_accounts(contractor=firm.firm.id)
     waiting = live.get("entered")
@@ -88,7 +90,7 @@ def check_account(credit_code: str) -> Any:
 @bp.route("/contractors/<credit_code>/account/refuse", methods=["GET", "POST"])
 @allow("bank.check_account")
 def refuse_account(credit_code: str) -> Any:
-    """The firm knew nothing of it."""
+    """Show or process the form for rejecting a contractor's pending bank account."""
     firm = queries.served(credit_code, get_actor())
     return refusal_pages.refuse(
         firm,
@@ -104,7 +106,7 @@ def refuse_account(credit_code: str) -> Any:
 @bp.route("/c/<place>/bank/account", methods=["GET", "POST"])
 @allow("bank.open_account")
 def paying_account(place: str) -> Any:
-    """The account that this place's projects are paid from."""
+    """Show or process the form for registering the account that pays the area's projects."""
     here = get_permitted_place(place, "bank.open_account")
     account = queries.paying_account(here.id)
     form = Account(holder=account.holder if account else "")

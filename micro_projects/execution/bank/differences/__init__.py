@@ -1,1 +1,1 @@
-"""Where bank and ledger differ."""
+"""Public comparison of the ledger with bank statements, and its monthly disclosure. Start with `rules.py`."""

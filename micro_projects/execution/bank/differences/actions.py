@@ -1,4 +1,4 @@
-"""Each month the bank's sums are disclosed beside the ledger's, whether or not they agree."""
+"""Monthly publication of bank and ledger totals, whether or not they agree."""
 
 from __future__ import annotations
 
@@ -22,7 +22,9 @@ DIFFERS = N_(
 
 
 def reconcile(by: Actor, cycle: Cycle, until: datetime, now: datetime) -> None:
-    """Disclose a cycle's ledger beside the bank, as both stood at a month's end and as is known now."""
+    """Publish in the public log a cycle's ledger and bank totals, and their differences, as of the month end
+    `until`.
+    """
     permit(by, "bank.reconcile", cycle.place_id, cycle.path)
     compared = difference_queries.comparison(cycle, until)
     known = difference_queries.coverage(cycle.path)

@@ -1,4 +1,4 @@
-"""What everybody may see of the bank's side: sums, days and projects, never who else paid or was paid."""
+"""Queries for the public bank comparison. They expose amounts, dates and projects, never other counterparties."""
 
 from __future__ import annotations
 
@@ -29,7 +29,10 @@ from micro_projects.web.formatting import ZONE
 
 
 def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
-    """A cycle's ledger beside the bank, up to now (two statements) or to a day's end, each side by its own dates."""
+    """Compare a cycle's ledger with the bank statements, up to now or to `until`.
+
+    Each side is cut off by its own dates.
+    """
     every = ledger_queries.of_cycle(cycle.id)
     rows = [row for row in every if until is None or row.at < until]
     apart = _booked_apart(cycle.id, until) if until else {}
@@ -43,7 +46,9 @@ def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
 
 
 def _booked_apart(cycle_id: int, until: datetime) -> dict[int, date]:
-    """Postings whose line the bank booked on the other side of a day's end (未达账项), with that line's day."""
+    """Return posting id -> bank booking date where the posting and its bank line fall on opposite sides of `until`
+    (未达账项).
+    """
     query = (
         select(Posting.id, BankLine.booked_on)
         .join(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
@@ -57,10 +62,10 @@ def _booked_apart(cycle_id: int, until: datetime) -> dict[int, date]:
 
 
 def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Foreign]:
-    """Lines of the account that pays for the cycle's place and are no posting, since the cycle has money.
+    """Return the paying accounts' bank lines between `since` and `until` that match no ledger posting.
 
-    One that may be money which was struck stays a difference, whatever finance said of it. Money that came back
-    went out with as much, whether by a line of its own or within an order's.
+    A line that may correspond to a cancelled posting remains a difference however finance explained it. Returned
+    money is listed with an equal outgoing amount.
     """
     first, end = since.astimezone(ZONE).date(), until.astimezone(ZONE).date() if until else None
     asked = _select_foreign(
@@ -84,6 +89,9 @@ def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Fore
 def _select_foreign(
     cycle_id: int, paths: Sequence[str], first: date, end: date | None, *, ended: bool
 ) -> Select[*tuple[Any, ...]]:
+    """Build the query for bank lines without a posting from `first` (and before `end` if `ended`), joined to
+    cancelled postings of equal amount.
+    """
     struck = select_struck().where(Strike.cycle_id == cycle_id).subquery()
     match = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
     said = case((BankMatch.sent_back, SENT_BACK), else_=BankMatch.ground)
@@ -106,7 +114,7 @@ def _select_foreign(
 
 
 class Coverage(NamedTuple):
-    """How far the bank's statements go, and whether one is missing between them."""
+    """The date range of imported statements, and the day after which the first gap occurs, if any."""
 
     since: date
     until: date
@@ -114,9 +122,10 @@ class Coverage(NamedTuple):
 
 
 def coverage(path: str, gaps_since: date = date.min) -> Coverage | None:
-    """What was imported for the accounts that pay, or paid, for a place; nothing yet: None.
+    """Return the statement coverage of an area's current and former paying accounts, or None if nothing was
+    imported.
 
-    Of an account that was replaced the statements go on until the day it was closed.
+    A closed account has a gap unless its statements reach its closing day. Gaps before `gaps_since` are ignored.
     """
     covered = (BankStatement.since, BankStatement.until, BankStatement.opening, BankStatement.closing)
     query = (
@@ -145,12 +154,14 @@ def coverage(path: str, gaps_since: date = date.min) -> Coverage | None:
 
 
 def disclosed_months() -> frozenset[str]:
-    """The months already disclosed, as the clock's keys."""
+    """Return the job keys of the monthly reconciliations already published."""
     return frozenset(db.session.scalars(select(DueWork.key).where(DueWork.job == "bank.reconcile")))
 
 
 def newest_entered() -> tuple[int | None, ...]:
-    """The ids of the last account and of the last match: with either, `compared_cycles` may be others."""
+    """Return the highest paying-account id and bank-match id, for detecting that `compared_cycles` may have
+    changed.
+    """
     return tuple(db.session.execute(_NEWEST_ENTERED).one())
 
 
@@ -160,7 +171,9 @@ _NEWEST_ENTERED = select(
 
 
 def compared_cycles() -> Sequence[tuple[int, datetime, datetime | None]]:
-    """Cycles whose place has a paying account: since when, and when a line was last matched to their ledger."""
+    """Return (cycle id, when a paying account was first registered, time of the last match) for cycles whose area
+    has one.
+    """
     rows = db.session.execute(*_compared_cycles())
     return [
         (cycle_id, min(filter(None, opened)), matched) for cycle_id, matched, *opened in rows if any(opened)
@@ -169,6 +182,9 @@ def compared_cycles() -> Sequence[tuple[int, datetime, datetime | None]]:
 
 @built_once
 def _compared_cycles() -> Executable:
+    """Build the query for each cycle's last match time and the first paying-account dates of its area and parent
+    areas.
+    """
     last = (
         select(Posting.cycle_id, func.max(BankMatch.at).label("at"))
         .select_from(BankMatch)

@@ -1,4 +1,4 @@
-"""Bank and ledger side by side: both sums, and what one of them has alone. Pure."""
+"""Pure comparison of bank and ledger: both totals and the entries that only one side has."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from micro_projects.kernel.money import Money
 
 @dataclass(frozen=True, slots=True)
 class Foreign:
-    """A line of the bank that is no posting of the ledger; `ground` says why not, when finance knows."""
+    """A bank line with no ledger posting; `ground` is finance's explanation code, if any."""
 
     on: date
     amount: Money
@@ -29,7 +29,7 @@ class Foreign:
 
 @dataclass(frozen=True, slots=True)
 class Side:
-    """What one side says left and entered the account."""
+    """The totals paid and received according to one side (bank or ledger)."""
 
     paid: Money
     received: Money
@@ -37,7 +37,7 @@ class Side:
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """The ledger of a cycle beside the bank's statements."""
+    """The result of comparing a cycle's ledger with the bank statements."""
 
     ledger: Side
     bank: Side
@@ -47,26 +47,26 @@ class Comparison:
 
     @property
     def count(self) -> int:
-        """How many differences there are."""
+        """The number of entries that only one side has."""
         return len(self.not_in_bank) + len(self.not_in_ledger)
 
     @property
     def sum(self) -> Money:
-        """How much they are, whichever way the money went."""
+        """The total absolute amount of the differences."""
         return total(self.not_in_bank) + total(self.not_in_ledger)
 
     def late(self, today: date) -> list[Movement]:
-        """What the bank should have shown by now."""
+        """Return the ledger movements that should have appeared on a statement by `today` but have not."""
         return [movement for movement in self.not_in_bank if movement.on + SHOWN_WITHIN <= today]
 
 
 def total(those: Sequence[Movement | Foreign]) -> Money:
-    """Their sum, whichever way each went."""
+    """Return the sum of the entries' absolute amounts."""
     return Money(sum(abs(one.amount.fen) for one in those))
 
 
 def sums(lines: Sequence[Foreign]) -> dict[tuple[str, bool], Side]:
-    """All that is public of the bank's own lines: sums, by why they are no posting and whether they came back."""
+    """Total the bank-only lines by (explanation code, whether returned). Only these totals are public."""
     of: dict[tuple[str, bool], list[Money]] = {}
     for line in lines:
         of.setdefault((line.ground, line.came_back), []).append(line.amount)
@@ -74,9 +74,8 @@ def sums(lines: Sequence[Foreign]) -> dict[tuple[str, bool], Side]:
 
 
 def compare(shown: Sequence[Money], open_: Sequence[Movement], lines: Sequence[Foreign]) -> Comparison:
-    """`shown` are the movements both sides have, `open_` those of the ledger alone, `lines` those of the bank alone.
-
-    Ledger less what the bank lacks, and with what only the bank has, is the bank's sum.
+    """Build the comparison from amounts on both sides (`shown`), in the ledger only (`open_`) and at the bank only
+    (`lines`). Explained bank lines are listed separately and excluded from the bank total.
     """
     missing = without_undone(open_)
     unknown = [line for line in lines if line.ground in ("", STRUCK)]

@@ -1,4 +1,4 @@
-"""What everybody may see: where bank and ledger differ; and a payment's last steps: received, and the receipt."""
+"""Views for the public bank comparison, confirming receipt of a payment and printing the receipt."""
 
 from __future__ import annotations
 
@@ -29,13 +29,13 @@ from micro_projects.web.pdf.documents import Document
 from micro_projects.web.transactions import begin_write
 
 MOST = 50
-"""How many differences of a kind the page lists; the sums hold all."""
+"""The maximum number of differences of each kind listed. Totals include all of them."""
 
 
 @bp.get("/c/<place>/<int:year>/bank")
 @allow("bank.read")
 def differences(place: str, year: int) -> Any:
-    """The ledger beside the bank's statements."""
+    """Show the public comparison of a cycle's ledger with the bank statements."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     compared = difference_queries.comparison(cycle)
     late = compared.late(now().astimezone(ZONE).date())
@@ -62,7 +62,7 @@ def differences(place: str, year: int) -> Any:
 @bp.post("/projects/<code>/payments/<int:number>/received")
 @allow("bank.confirm_receipt")
 def received(code: str, number: int) -> Any:
-    """The firm has its money."""
+    """Record the contractor's confirmation that a payment arrived, then redirect to the payment."""
     project = projects.project(code)
     with begin_write() as at:
         receipt_actions.confirm_receipt(get_actor(), project, projects.payment(project.id, number), at)
@@ -72,11 +72,15 @@ def received(code: str, number: int) -> Any:
 @bp.get("/projects/<code>/payments/<int:number>/receipt.pdf")
 @allow("bank.read")
 def receipt(code: str, number: int) -> Any:
-    """The receipt on paper, to be stamped: no account and no person on it."""
+    """Send the printable PDF receipt for a payment. It contains no account number or personal name."""
     return documents.send_pdf(lambda: _receipt(code, number), f"{code}-P{number}")
 
 
 def _receipt(code: str, number: int) -> Document:
+    """Build a payment's receipt document.
+
+    Raises `Refused` unless the bank paid it, the contractor confirmed it and it was not returned or reversed.
+    """
     whole = page_queries.load_project_page(code)
     request = projects.payment(whole.project.id, number)
     way = require_found(order_payments.way(request.id), refusals.NO_RECEIPT)

@@ -1,4 +1,4 @@
-"""X7: released payments go to the bank in one order, each in one order at most."""
+"""Commands for payment orders (X7). A payment is in at most one active order."""
 
 from __future__ import annotations
 
@@ -36,9 +36,10 @@ from micro_projects.web.optimistic_lock import CHANGED, hash_version
 def make_order(
     by: Actor, place: Place, chosen: Collection[str], now: datetime, shown: Collection[str] | None = None
 ) -> PaymentOrder:
-    """Put the chosen payments and refunds (by their codes) into one order, each to its payee's confirmed account.
+    """Create and return an order for the payments and refunds with the `chosen` codes, to their confirmed accounts.
 
-    `shown` are the marks of the accounts that the form named: nothing goes to one confirmed since.
+    `shown` holds version hashes of the accounts the form displayed. Raises `Refused` if an account has changed
+    since, or an item is not payable or may already have been paid.
     """
     permit(by, "bank.order", place.id, place.path)
     account = require_found(queries.paying_account(place.id), refusals.NO_PAYING_ACCOUNT)
@@ -78,9 +79,9 @@ def make_order(
 
 
 def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: datetime) -> Order:
-    """All that a file of the order holds, account numbers in clear: made for this once, kept nowhere, journalled.
+    """Return the data for an order's bank file, with decrypted account numbers, and audit the export.
 
-    Once the bank has the order its file holds what the bank has not shown yet.
+    The result is never stored. For a sent order it holds only the payments not yet on a statement.
     """
     permit(by, "bank.take_file", place.id, place.path)
     require(order.state in ("made", "sent"), WRONG_STATE)
@@ -105,7 +106,10 @@ def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: date
 
 
 def _as_ordered(order: PaymentOrder) -> list[queries.InOrder]:
-    """The order's payments, while every one of them may still go out as it was ordered."""
+    """Return the order's outstanding payments.
+
+    Raises `Refused` if the paying account is closed or any of them can no longer be paid as ordered.
+    """
     require(not queries.is_closed(order.account_id), refusals.ACCOUNT_CLOSED)
     rows = {number: line for number, line in enumerate(queries.in_order(order.id), 1) if line.is_out}
     if order.state == "sent":
@@ -117,7 +121,7 @@ def _as_ordered(order: PaymentOrder) -> list[queries.InOrder]:
 
 
 def send_order(by: Actor, place: Place, order: PaymentOrder, now: datetime) -> None:
-    """The bank has it: from now on it cannot be called off."""
+    """Mark an order as handed to the bank, after which it cannot be cancelled."""
     permit(by, "bank.send_order", place.id, place.path)
     require(order.state == "made", WRONG_STATE)
     _as_ordered(order)
@@ -127,9 +131,9 @@ def send_order(by: Actor, place: Place, order: PaymentOrder, now: datetime) -> N
 def not_paid(
     by: Actor, place: Place, order: PaymentOrder, chosen: Collection[str], reason: str, now: datetime
 ) -> None:
-    """The bank had the order and did not pay some of it (by their codes), or nothing: that can be ordered anew.
+    """Record that the bank did not make the `chosen` payments of a sent order, so they can be ordered again.
 
-    Whoever says so falsely pays twice: the other people of finance and the officers are told of each.
+    A false report would cause double payment, so the other finance staff and the officers are notified of each.
     """
     permit(by, "bank.not_paid", place.id, place.path)
     require(order.state == "sent", WRONG_STATE)
@@ -156,7 +160,7 @@ def not_paid(
 
 
 def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: datetime) -> None:
-    """The bank never had it: its payments can be ordered anew."""
+    """Cancel an order that never reached the bank, so that its payments can be ordered again."""
     permit(by, "bank.call_off_order", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     if order.state == "made" and _file_was_taken(order):
@@ -174,7 +178,7 @@ def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: dat
 
 
 def _file_was_taken(order: PaymentOrder) -> bool:
-    """Then the bank may have it, though nobody said so."""
+    """Return whether the order's file was ever downloaded, in which case the bank may have it."""
     taken = select(JournalEntry.id).where(
         JournalEntry.subject_id == order.id, JournalEntry.act == "bank.take_file"
     )
@@ -182,7 +186,9 @@ def _file_was_taken(order: PaymentOrder) -> bool:
 
 
 def restored(since: datetime, now: datetime) -> None:
-    """The database is as it was at `since`; the bank is not. Finance hears of it, for each account in use."""
+    """Warn the finance staff of each open account that a backup from `since` was restored, so later payments may be
+    missing.
+    """
     paying = select(Place).join(PayingAccount, PayingAccount.place_id == Place.id)
     words = build_message(notifications.RESTORED, since={"moment": since.isoformat()})
     for place in db.session.scalars(paying.where(PayingAccount.closed_at.is_(None))).all():

@@ -1,4 +1,4 @@
-"""What may have left the account already, or be on its way: it is neither ordered again nor reversed."""
+"""Queries that prevent re-ordering or reversing a payment that may already be paid or in transit."""
 
 from __future__ import annotations
 
@@ -29,19 +29,22 @@ from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 
 Codes = Mapping[int, str]
-"""Of payments, or of refunds, by their ids."""
+"""Payment or refund codes, by id."""
 
 
 def not_to_reverse(path: str, payments: Codes) -> set[str]:
-    """The codes of those that were ordered anew, and that the firm may have or get."""
+    """Return the codes of re-ordered payments that must not be reversed because the contractor may have or get the
+    money.
+    """
     return {code for code, one in _standings(path, payments, {}).items() if one.not_to_reverse}
 
 
 def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
-    """The codes of those that an undecided line may show going out, or that their firm has confirmed.
+    """Return the codes of items that must not be ordered: an unreconciled line may show them paid, or receipt was
+    confirmed.
 
-    A statement may have come before the ledger knew of a payment, as after a restore.
-    What is confirmed goes out again only by a reversal, which takes two people, whatever is said of its line.
+    A statement can be ahead of the ledger, for example after a restore. A confirmed payment can be paid again only
+    after a reversal, which needs two people.
     """
     if not lines:
         return set()
@@ -58,19 +61,22 @@ def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
 
 
 def confirmed(payments: Collection[int]) -> Sequence[int]:
-    """Those of which the firm said that they arrived."""
+    """Return those of the payment ids whose receipt the contractor has confirmed."""
     query = select(PaymentReceipt.payment_id).where(PaymentReceipt.payment_id.in_(payments))
     return db.session.scalars(query).all() if payments else []
 
 
 def confirmed_in(lines: Collection[queries.InOrder]) -> set[str]:
-    """The same by code, of an order's lines: one that was made before takes them to the bank no more."""
+    """Return the codes of the order lines whose receipt the contractor has already confirmed."""
     codes = {line.ordered.payment_id: line.code for line in lines if line.ordered.payment_id}
     return {codes[key] for key in confirmed(list(codes))}
 
 
 def may_have_come_back(path: str, back: BankLine) -> dict[str, back_queries.WentOut]:
-    """By code, whose return finance may call a receipt: none that would then go out again though it is confirmed."""
+    """Return, by code, the outgoing lines that the incoming line `back` may be a return of.
+
+    Excludes confirmed payments that would then be paid again.
+    """
     those = back_queries.may_bring_back(path, back)
     got = statement_queries.payment_codes(confirmed([key for one in those.values() for key in one.payments]))
     codes = {key: rules.payment_code(*one) for key, one in got.items()}
@@ -80,7 +86,7 @@ def may_have_come_back(path: str, back: BankLine) -> dict[str, back_queries.Went
 
 
 def _standings(path: str, payments: Codes, refunds: Codes) -> dict[str, Standing]:
-    """One statement; four where the bank did not pay one of them."""
+    """Return, by code, which actions are blocked for payments and refunds that were once reported unpaid."""
     tried = _attempts(payments, refunds) if payments or refunds else []
     covered = coverage(path, min(one.since for one in tried)) if tried else None
     lines = _booked(path, tried) if covered else []
@@ -89,6 +95,7 @@ def _standings(path: str, payments: Codes, refunds: Codes) -> dict[str, Standing
 
 
 def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
+    """Load the order history of those payments and refunds whose first order was reported unpaid."""
     query = (
         select(OrderedPayment, PaymentOrder, Place.code, PaymentRequest.project_id, PaymentReceipt.at)
         .join(PaymentOrder, PaymentOrder.id == OrderedPayment.order_id)
@@ -123,6 +130,7 @@ def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
 
 
 def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
+    """Load the bank lines that could relate to these payment attempts, with their reconciliation results."""
     sums = {amount for one in tried for amount in (one.amount, *one.orders.values())}
     accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.list_ancestor_paths(path)))
     query = (
@@ -143,7 +151,10 @@ def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
 
 
 def _as_decided(rows: Sequence[tuple[BankLine, BankMatch | None, int | None]]) -> list[Booked]:
-    """Lines that were set against each other are of the payments whose match was undone by that, and of no other."""
+    """Convert (line, match, payment id) rows to `Booked` lines, dropping those explained as unrelated money.
+
+    Lines offset against each other count only for the payments whose match that undid.
+    """
     said: dict[BankLine, BankMatch] = {}
     paid: dict[BankLine, set[int]] = {}
     undone: dict[datetime, set[int]] = {}

@@ -1,4 +1,7 @@
-"""X7: what the bank was given once is not freed on finance's word alone, but by its lines out less its lines back."""
+"""Pure rules against double payment (X7).
+
+A payment reported unpaid is judged by its outgoing and returning bank lines, not by finance's report alone.
+"""
 
 from __future__ import annotations
 
@@ -12,50 +15,54 @@ from micro_projects.kernel.money import ZERO, Money
 
 
 class Booked(NamedTuple):
-    """A line of the bank that nobody found to be a fee, interest or other money."""
+    """A bank line that has not been explained as a fee, interest or other unrelated money."""
 
     line: Shown
     is_decided: bool
     paid: frozenset[int] | None
-    """The payments that it was matched to, also those that came back, or that it brought back; None: nobody said."""
+    """The ids of the payments it was matched to or returned; None if unknown."""
 
 
 @dataclass(frozen=True, slots=True)
 class Attempts:
-    """A payment or a refund of which finance said that the bank did not pay it, with all orders that held it."""
+    """A payment or refund that was reported unpaid, with all the orders that contained it."""
 
     code: str
     payment_id: int | None
     amount: Money
     since: date
     orders: Mapping[str, Money]
-    """Their totals, by code."""
+    """The orders' totals, by order code."""
     due_on: date | None
-    """By when the bank shows the order that it stands in; None: it stands in none."""
+    """The day by which its current order should be on a statement; None if it is in no order."""
     names: frozenset[bytes] = frozenset()
-    """Blind indexes of the names and accounts of its project's firms."""
+    """Blind indexes of the names and account numbers of the project's contractors."""
     is_confirmed: bool = False
-    """Whether its firm said that it arrived."""
+    """Whether the contractor confirmed receipt."""
 
 
 class Standing(NamedTuple):
-    """What the bank's lines leave possible."""
+    """The actions that the bank lines rule out for a payment."""
 
     not_to_order: bool
     not_to_reverse: bool
     not_to_call_back: bool
-    """Its firm confirmed the only line that took it, and its return would let a waiting order go to the bank."""
+    """Whether recording a return is blocked: receipt was confirmed, and a return would let a pending order pay
+    again.
+    """
 
 
 def due_on(handed_on: date | None) -> date:
-    """By when the bank shows an order. One that nobody said it has can reach it any day."""
+    """Return the day by which an order sent on `handed_on` should be on a statement; `date.max` if it is not marked
+    as sent.
+    """
     return handed_on + SHOWN_WITHIN if handed_on else date.max
 
 
 def may_be(booked: Booked, one: Attempts) -> bool:
-    """Whether a line may be it, going out or coming back: alone or in an order's sum, named or naming nothing.
+    """Return whether a bank line could be this payment or its return, alone or as part of an order's total.
 
-    A receipt that names neither it nor its firm may be anybody's money, whatever it says: it counts once decided.
+    An incoming line that names neither the payment nor its contractor counts only once it is reconciled.
     """
     line = booked.line
     if booked.paid is not None:
@@ -72,10 +79,10 @@ def may_be(booked: Booked, one: Attempts) -> bool:
 
 
 def standing(one: Attempts, lines: Sequence[Booked], known_until: date) -> Standing:
-    """It is out while more lines took it than brought it back; it is on its way while its order's line may yet come.
+    """Return whether the bank lines block re-ordering, reversing or recording a return of this payment.
 
-    No line says of which attempt it is, so they are counted. Of a single attempt a return can only be its own.
-    No return brings back what goes out on a later day: it may be that of an equal payment.
+    Lines do not identify an attempt, so they are counted in date order: the money is out while outgoing lines
+    exceed later returns, and in transit while its order's line may still appear.
     """
     own = [booked for booked in lines if may_be(booked, one)]
     went = [booked for booked in own if booked.line.amount < ZERO]

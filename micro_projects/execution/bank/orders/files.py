@@ -1,4 +1,4 @@
-"""A payment order as the bank takes it: a table for online banking, ISO 20022 pain.001.001.09 for programs. Pure.
+"""Pure export of payment orders as CSV or XLSX for online banking, or as ISO 20022 pain.001.001.09.
 
 https://www.iso20022.org/iso-20022-message-definitions (CustomerCreditTransferInitiation)
 """
@@ -21,13 +21,13 @@ HEADINGS = ("序号", "收款账号", "收款户名", "收款开户行", "收款
 
 @dataclass(frozen=True, slots=True)
 class Party:
-    """Who pays or is paid, and where: the only place where an account's number stands in clear."""
+    """A payer or payee with its unencrypted bank details."""
 
     name: str
     number: str
     bank: str
     bank_code: str = ""
-    """The bank's number in CNAPS (联行号), twelve digits; may be unknown."""
+    """The bank's twelve-digit CNAPS code (联行号); may be empty."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,13 +37,13 @@ class Transfer:
     to: Party
     amount: Money
     code: str
-    """Goes with the money from end to end and stands in the bank's statement."""
+    """The end-to-end reference, which reappears on the bank statement."""
     text: str
 
 
 @dataclass(frozen=True, slots=True)
 class Order:
-    """All that a file of an order holds."""
+    """The contents of an order's bank file."""
 
     code: str
     payer: Party
@@ -53,12 +53,12 @@ class Order:
 
     @property
     def total(self) -> Money:
-        """The sum of its payments."""
+        """The sum of the order's transfers."""
         return Money.sum(transfer.amount for transfer in self.transfers)
 
 
 def as_csv(order: Order) -> bytes:
-    """In GB18030, as banks' programs and a Chinese spreadsheet expect; no cell is read as a formula."""
+    """Return the order as CSV in GB18030, which Chinese banks expect, with cells escaped against formula injection."""
     out = io.StringIO(newline="")
     writer = csv.writer(out)
     writer.writerow(HEADINGS)
@@ -68,11 +68,12 @@ def as_csv(order: Order) -> bytes:
 
 
 def as_xlsx(order: Order) -> bytes:
-    """As a spreadsheet whose cells are all texts, so that no account number loses its last digits when it is opened."""
+    """Return the order as XLSX with text-only cells, so that long account numbers keep their digits."""
     return writing.as_xlsx(HEADINGS, _rows(order))
 
 
 def _rows(order: Order) -> Iterator[tuple[str, ...]]:
+    """Yield one table row per transfer, in `HEADINGS` order."""
     for number, one in enumerate(order.transfers, 1):
         to = one.to
         yield (
@@ -88,7 +89,7 @@ def _rows(order: Order) -> Iterator[tuple[str, ...]]:
 
 
 def as_xml(order: Order) -> bytes:
-    """One payment instruction, each transfer booked by itself so that the statement shows it by itself."""
+    """Return the order as pain.001 XML. Batch booking is off so that each transfer gets its own statement line."""
     document = ET.Element("Document", xmlns=NAMESPACE)
     root = ET.SubElement(document, "CstmrCdtTrfInitn")
     count, total = str(len(order.transfers)), order.total.plain()
@@ -115,6 +116,7 @@ def as_xml(order: Order) -> bytes:
 
 
 def _transfer(payment: ET.Element, one: Transfer) -> None:
+    """Append one credit transfer (``CdtTrfTxInf``) to the payment element."""
     transfer = ET.SubElement(payment, "CdtTrfTxInf")
     _put(transfer, "PmtId/EndToEndId", one.code)
     _put(transfer, "Amt/InstdAmt", one.amount.plain()).set("Ccy", "CNY")
@@ -125,10 +127,12 @@ def _transfer(payment: ET.Element, one: Transfer) -> None:
 
 
 def _account(of: ET.Element, name: str, party: Party) -> None:
+    """Append an element `name` holding the party's account number."""
     _put(of, f"{name}/Id/Othr/Id", party.number)
 
 
 def _agent(of: ET.Element, name: str, party: Party) -> None:
+    """Append an element `name` identifying the party's bank, with its CNAPS code if known."""
     bank = ET.SubElement(ET.SubElement(of, name), "FinInstnId")
     if party.bank_code:
         member = ET.SubElement(bank, "ClrSysMmbId")
@@ -138,7 +142,7 @@ def _agent(of: ET.Element, name: str, party: Party) -> None:
 
 
 def _put(of: ET.Element, path: str, text: str) -> ET.Element:
-    """A new element at a path of new elements, with a text."""
+    """Append nested elements along the slash-separated `path`, and return the innermost with `text` set."""
     for name in path.split("/"):
         of = ET.SubElement(of, name)
     of.text = text

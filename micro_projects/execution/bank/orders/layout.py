@@ -1,4 +1,4 @@
-"""The table a bank prescribes for many payments at once: its own empty form, with the payments filled in. Pure."""
+"""Filling in a bank's own XLSX batch-payment template with an order's payments."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from micro_projects.tables.saving import saved
 from micro_projects.tables.workbook import Value
 
 WITHIN = 30
-"""Rows in which the headings are looked for."""
+"""The number of leading rows searched for column headings."""
 _NAMES = """
 number: 序号 顺序号 编号 笔号
 payer_number: 付款账号 付款人账号 付款方账号 付方账号 转出账号 付款账户
@@ -31,7 +31,7 @@ currency: 币种 汇款币种 货币
 day: 日期 付款日期 期望日期 指定日期
 text: 用途 附言 摘要 备注 备注信息 汇款用途 付款用途 转账用途
 """  # zh only
-"""What banks call each column of such a table; brackets and stars are left out. Another column stays empty."""
+"""The headings that banks use for each field, ignoring brackets and asterisks. Unknown columns stay empty."""
 _BY_NAME: Mapping[str, str] = {
     normalize_heading(name): field
     for field, names in (line.split(":") for line in _NAMES.strip().splitlines())
@@ -55,23 +55,26 @@ NOT_YUAN = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Form:
-    """A bank's empty form, and where its columns are."""
+    """A bank's blank template and the positions of its columns."""
 
     data: bytes
     sheet: str
     below: int
-    """The row, counted from 1, in which the first payment goes."""
+    """The 1-based row of the first payment."""
     places: Mapping[int, str]
-    """Column, counted from 0 → what goes there."""
+    """0-based column index -> field name."""
 
     def filled(self, order: Order) -> bytes:
-        """The same workbook with a row for each payment; every cell a text, so that no number loses its digits."""
+        """Return the template as XLSX with one row per payment.
+
+        Cells are text so that account numbers keep their digits.
+        """
         import openpyxl
 
         book = openpyxl.load_workbook(io.BytesIO(self.data))
         sheet = book[self.sheet]
         below = self._made_free(sheet)
-        for row in range(below, sheet.max_row + 1):  # an example that stood there
+        for row in range(below, sheet.max_row + 1):  # clear example rows
             for column in self.places:
                 sheet.cell(row, column + 1).value = None
         for number, one in enumerate(order.transfers, 1):
@@ -82,7 +85,7 @@ class Form:
         return saved(book)
 
     def _made_free(self, sheet: Any) -> int:
-        """Part the merged cells that payments go into; their first row, below headings that are higher than one."""
+        """Unmerge cells in the data area and return the first row below any multi-row headings."""
         merged = [
             cells
             for cells in sheet.merged_cells.ranges
@@ -97,7 +100,10 @@ class Form:
 
 
 def read(data: bytes) -> Form:
-    """Find the columns of a bank's form; refused when it is none, or no XLSX."""
+    """Parse a bank's XLSX template and locate its columns.
+
+    Raises `Refused` (422) if it is not XLSX, lacks payee account and amount columns, or is not in yuan.
+    """
     require(data.startswith(b"PK") and b"xl/workbook.xml" in data, NO_FORM)
     for sheet in read_workbook(data).sheets:
         for row, cells in enumerate(sheet.rows[:WITHIN]):
@@ -110,7 +116,7 @@ def read(data: bytes) -> Form:
 
 
 def _places(cells: Sequence[Value]) -> dict[int, str]:
-    """Each column once, at its first heading."""
+    """Map column indexes to field names for a heading row, using the first column that matches each field."""
     places: dict[int, str] = {}
     for place, cell in enumerate(cells):
         field = _BY_NAME.get(normalize_heading(cell))
@@ -120,6 +126,7 @@ def _places(cells: Sequence[Value]) -> dict[int, str]:
 
 
 def _cells(order: Order, one: Transfer, number: int) -> dict[str, str]:
+    """Return one transfer's cell texts, by field name."""
     return {
         "number": str(number),
         "payer_number": order.payer.number,

@@ -1,4 +1,4 @@
-"""Where one payment is on its way: ordered, sent, shown by the bank, come back, received."""
+"""Queries for the bank status of a payment or refund: ordered, sent, booked, returned or received."""
 
 from __future__ import annotations
 
@@ -34,27 +34,29 @@ from micro_projects.web.formatting import ZONE
 
 @unpacks_until("received_at")
 class Way(NamedTuple):
-    """All that the bank's side knows of a payment that the ledger sent out."""
+    """The bank status of a payment released in the ledger."""
 
     amount: Money
     firm: str
     firm_person: int
     order: str | None
-    """The state of the order it is in."""
+    """The state of its payment order, if any."""
     booked_on: date | None
-    """When the bank sent it."""
+    """The day the bank paid it."""
     payer: str | None
     came_back_on: date | None
     is_reversed: bool
     received_at: datetime | None
     imported_at: datetime | None = None
-    """When the line that shows it came in: a bank may date it on its next working day."""
+    """When its statement was imported. The bank may date the line on the next working day."""
     was_unpaid: bool = False
-    """Whether finance said of an earlier order that the bank did not pay it."""
+    """Whether an earlier order for it was reported unpaid."""
 
     @property
     def is_received(self) -> bool:
-        """Whether the firm confirmed what the bank shows: not on a day before the bank sent or showed it."""
+        """Whether the contractor confirmed receipt no earlier than the day the bank paid or the statement was
+        imported.
+        """
         if self.received_at is None or self.booked_on is None:
             return False
         was_there = self.imported_at is not None and self.imported_at <= self.received_at
@@ -62,17 +64,18 @@ class Way(NamedTuple):
 
 
 def way(payment_id: int) -> Way | None:
-    """One statement; None when nothing was paid out."""
+    """Return a payment's bank status, or None if the ledger has not paid it out."""
     row: Sequence[Any] | None = db.session.execute(*_way(payment_id)).first()
     return Way(*row) if row else None
 
 
 @built_once
 def _way(payment_id: int) -> Executable:
+    """Build the query for a payment's bank status, with the columns of `Way`."""
     debit, back = aliased(LedgerAccount), aliased(Posting)
     ordered = and_(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.dropped_at.is_(None))
     said, meant = aliased(BankMatch), aliased(Posting)
-    otherwise = (  # finance found the line to be something else
+    otherwise = (  # finance reconciled the line as something else
         select(said.id)
         .outerjoin(meant, meant.id == said.posting_id)
         .where(said.line_id == BankLine.id, said.undone_at.is_(None))
@@ -113,20 +116,20 @@ def _way(payment_id: int) -> Executable:
 
 
 class RefundWay(NamedTuple):
-    """Where money on its way back to a contributor is."""
+    """The bank status of a refund to a contributor."""
 
     pledge: int
-    """Its number within the project."""
+    """The pledge's number within the project."""
     amount: Money
     account: str | None
-    """The state of the contributor's newest account in use."""
+    """The state of the contributor's account: ``confirmed``, ``entered`` or None."""
     order: str | None
     booked_on: date | None
-    """When the bank sent it."""
+    """The day the bank paid it."""
 
 
 def refund_ways(project_id: int) -> Sequence[RefundWay]:
-    """All that a project gave back to its contributors, oldest first: one statement."""
+    """Return the bank status of each of a project's refunds, oldest first."""
     debit, account = get_alias(LedgerAccount, "debit"), get_alias(PayeeAccount, "account")
     state = select(func.min(account.state)).where(account.pledge_id == Pledge.id, account.state.in_(LIVE))
     ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))

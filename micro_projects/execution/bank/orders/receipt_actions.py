@@ -1,4 +1,4 @@
-"""The firm says that a payment arrived: the last of those who carried it."""
+"""The command by which a contractor confirms receipt of a payment."""
 
 from __future__ import annotations
 
@@ -19,7 +19,11 @@ from micro_projects.web.access import permit
 
 
 def confirm_receipt(by: Actor, project: Project, payment: PaymentRequest, now: datetime) -> None:
-    """Once the bank showed the payment, the firm it was for confirms it."""
+    """Record the contractor's confirmation that a payment arrived.
+
+    Raises `Refused` if the actor is not the payee, no statement shows the payment, or it was returned, reversed or
+    already confirmed.
+    """
     permit(by, "bank.confirm_receipt", project.place_id, project.path)
     way = require_found(order_payments.way(payment.id), refusals.NOT_SHOWN)
     require(way.firm_person == by.id, NOT_YOUR_CONTRACT)

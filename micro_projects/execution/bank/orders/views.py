@@ -1,4 +1,4 @@
-"""A place's side of the bank at a glance; payment orders: chosen, taken as a file, handed over, called off."""
+"""Views for an area's bank overview and for creating, exporting, sending and cancelling payment orders."""
 
 from __future__ import annotations
 
@@ -36,17 +36,17 @@ FILES = {
     "csv": (as_csv, "text/csv; charset=gb18030"),
     "xml": (as_xml, "application/xml"),
 }
-"""How each form of an order is written, and its type."""
+"""Export format -> (writer, MIME type)."""
 OWN = "bank"
-"""The bank's own form, filled in."""
+"""The export format that fills in the bank's own template."""
 AT_ONCE = 12
-"""Orders, and statements, on one page."""
+"""The page size of the order and statement lists."""
 
 
 @bp.get("/c/<place>/bank")
 @allow("bank.look")
 def overview(place: str) -> Any:
-    """What waits, the orders, the statements."""
+    """Show an area's bank overview: outstanding work, payment orders and statements."""
     here, by = get_permitted_place(place, "bank.look"), get_actor()
     account = queries.account_over(here.path)
     own = account is not None and account[0].place_id == here.id
@@ -75,7 +75,7 @@ def overview(place: str) -> Any:
 
 
 def _turned(place: str, after: dict[str, int], name: str, key: str = "") -> str:
-    """The address at which one list begins after `key`, and the other where it does."""
+    """Return the overview URL that pages list `name` to after `key` and keeps the other list's position."""
     keys: dict[str, Any] = {one: at or None for one, at in {**after, name: key}.items()}
     return url_for("bank.overview", place=place, _anchor=name, **keys)
 
@@ -83,7 +83,7 @@ def _turned(place: str, after: dict[str, int], name: str, key: str = "") -> str:
 @bp.route("/c/<place>/bank/orders/new", methods=["GET", "POST"])
 @allow("bank.order")
 def new_order(place: str) -> Any:
-    """Choose what goes to the bank together."""
+    """Show or process the form for selecting payments and refunds for a new order."""
     here = get_permitted_place(place, "bank.order")
     require(queries.paying_account(here.id), refusals.NO_PAYING_ACCOUNT)
     left = queries.to_order(here.path)
@@ -113,6 +113,7 @@ def new_order(place: str) -> Any:
 
 
 def _said(one: ToOrder) -> str:
+    """Return the checkbox label for a payment or refund: amount, payee, last account digits and project."""
     facts = {"amount": one.amount, "firm": one.payee, "tail": one.tail, "title": one.title}
     words = _("%(amount)s，付给%(firm)s（尾号%(tail)s），%(title)s第%(n)d号请款", n=one.number, **facts)
     if one.is_refund:
@@ -124,7 +125,7 @@ def _said(one: ToOrder) -> str:
 @bp.get("/c/<place>/bank/orders/<int:number>")
 @allow("bank.look")
 def order(place: str, number: int) -> Any:
-    """One order with its payments."""
+    """Show a payment order and its payments."""
     here, by = get_permitted_place(place, "bank.look"), get_actor()
     one = queries.order(here.id, number)
     lines = queries.in_order(one.id)
@@ -148,7 +149,7 @@ def order(place: str, number: int) -> Any:
 @bp.post("/c/<place>/bank/orders/<int:number>/file")
 @allow("bank.take_file")
 def take_file(place: str, number: int) -> Any:
-    """The file for the bank: made now, sent once, kept nowhere."""
+    """Generate and send the order's bank file in the requested format. It is neither stored nor cached."""
     here = get_permitted_place(place, "bank.take_file")
     form = request.form.get("form", "")
     form = form if form in (*FILES, OWN) else "csv"
@@ -167,7 +168,7 @@ def take_file(place: str, number: int) -> Any:
 @bp.route("/c/<place>/bank/orders/<int:number>/sent", methods=["GET", "POST"])
 @allow("bank.send_order")
 def send_order(place: str, number: int) -> Any:
-    """The bank has it: first what follows from saying so, then it is said."""
+    """Show the confirmation page or, on POST, mark the order as handed to the bank."""
     here = get_permitted_place(place, "bank.send_order")
     if request.method != "POST":
         one = queries.order(here.id, number)
@@ -182,7 +183,7 @@ def send_order(place: str, number: int) -> Any:
 @bp.route("/c/<place>/bank/orders/<int:number>/not-paid", methods=["GET", "POST"])
 @allow("bank.not_paid")
 def not_paid(place: str, number: int) -> Any:
-    """The bank refused it, whole or in part."""
+    """Show or process the form for reporting payments of an order that the bank did not make."""
     here, form = get_permitted_place(place, "bank.not_paid"), NotPaid()
     one, back = queries.order(here.id, number), url_for("bank.order", place=place, number=number)
     left = [line for line in queries.in_order(one.id) if line.is_out and not line.is_shown]
@@ -213,7 +214,7 @@ def not_paid(place: str, number: int) -> Any:
 @bp.route("/c/<place>/bank/orders/<int:number>/call-off", methods=["GET", "POST"])
 @allow("bank.call_off_order")
 def call_off(place: str, number: int) -> Any:
-    """The bank never had it."""
+    """Show or process the form for cancelling an order that never reached the bank."""
     here, form = get_permitted_place(place, "bank.call_off_order"), Reason()
     one, back = queries.order(here.id, number), url_for("bank.order", place=place, number=number)
     return handle_bank_form(

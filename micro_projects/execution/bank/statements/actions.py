@@ -1,4 +1,4 @@
-"""The bank's statement comes in: all of it or nothing; what is known already is not written twice."""
+"""Atomic import of bank statements. Lines imported earlier are skipped."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ Columns = dict[str, Any]
 
 
 class _Written(NamedTuple):
-    """A statement that is not whole yet: how many lines are new, and those it lacks, by the ids kept for them."""
+    """A statement not yet marked complete: its id, number of new lines and deferred return lines by reserved id."""
 
     id: int
     lines: int
@@ -44,13 +44,14 @@ class _Written(NamedTuple):
 def import_statement(
     by: Actor, place: Place, account: PayingAccount, ready: Sequence[Ready], now: datetime
 ) -> BankStatement:
-    """Keep the statements of one file and match their lines; the last of them."""
+    """Store one file's statements, match their lines automatically and return the last statement."""
     permit(by, "bank.import_statement", place.id, place.path)
     kept = write_lines(by, place, account, ready, now)
     for one in kept:
         came_back, of = _came_back(place, [*one.sent_back.values()], now), (one.id, account.id)
         rows = [_row(key, line, of, came_back.get(line["mark"])) for key, line in one.sent_back.items()]
-        bulk.insert_rows(BankLine, _COLUMNS, rows)  # the next statement asks which payments are still out
+        # insert now: the next statement checks which payments are still outstanding
+        bulk.insert_rows(BankLine, _COLUMNS, rows)
         journal.write_audit_entry(
             by, "bank.import_statement", None, now, place=place.id, statement=one.id, lines=one.lines
         )
@@ -85,6 +86,7 @@ def write_lines(
 def _statement(
     by: Actor, place: Place, account: PayingAccount, ready: Ready, number: int, repeated: Money, now: datetime
 ) -> BankStatement:
+    """Build an unsaved `BankStatement`; `repeated` is the sum of its previously imported lines."""
     one = ready.statement
     return BankStatement(
         account_id=account.id,
@@ -103,6 +105,7 @@ def _statement(
 
 
 def _keep(kept: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list[_Written]:
+    """Insert the statements and their new lines, deferring lines that the bank marks as returns."""
     db.session.add_all(statement for statement, _fresh in kept)
     db.session.flush()
     keys = iter(bulk.reserve_ids(BankLine, sum(len(fresh) for _one, fresh in kept)))
@@ -118,13 +121,15 @@ def _keep(kept: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list[_Writ
 
 
 def _row(key: int, line: Columns, of: tuple[int, int], returned_id: int | None) -> tuple[Any, ...]:
+    """Return a parsed line as a bulk-insert tuple in `_COLUMNS` order; `of` is (statement id, account id)."""
     return (key, *of, returned_id, line["amount"].fen, line["booked_on"].isoformat(), *_as_it_is(line))
 
 
 def _came_back(place: Place, back: Sequence[Columns], now: datetime) -> dict[bytes, int]:
-    """Which payment the bank sent back with which line (退汇): the one it names, else the only one that it can be.
+    """Identify the payment that each return line (退汇) refers to, notify its payee, and return line fingerprint ->
+    payment id.
 
-    What the ledger has taken back since, and may have paid anew, can be it as well.
+    A line is linked by its reference code, or by amount and name if only one payment, reversed ones included, fits.
     """
     if not back:
         return {}
@@ -148,6 +153,7 @@ def _came_back(place: Place, back: Sequence[Columns], now: datetime) -> dict[byt
 
 
 def _tell(payment: statement_queries.SentOut, now: datetime) -> None:
+    """Notify the contractor that its payment was returned to the paying account."""
     project = projects.by_id(payment.project_id)
     request = projects.payment(project.id, payment.number)
     sentence = build_message(

@@ -1,4 +1,4 @@
-"""Money that the bank may have returned: payments to firms, and what went back to contributors."""
+"""Queries about payments and refunds that the bank may have returned."""
 
 from __future__ import annotations
 
@@ -47,11 +47,11 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
 
 PART_BACK = and_(BankMatch.sent_back, BankMatch.posting_id.is_not(None))
-"""Of a `BankMatch`: its refund or payment went out in an order booked as one sum, and came back by itself."""
+"""The SQL condition that a `BankMatch` is for an item paid within an order's lump sum and returned on its own."""
 
 
 class SentOut(NamedTuple):
-    """A payment that the ledger sent out: what may come back."""
+    """A payment released in the ledger, which the bank could return."""
 
     id: int
     project: str
@@ -61,17 +61,20 @@ class SentOut(NamedTuple):
 
     @property
     def code(self) -> str:
-        """What goes with it from end to end."""
+        """The end-to-end reference sent to the bank."""
         return rules.payment_code(self.project, self.number)
 
 
 def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
-    """Payments of these sums in a place and below it, but those reversed and advances to be paid back whole."""
+    """Return released payments of these amounts in and below an area, except reversed ones and advances to be
+    repaid in full.
+    """
     return [SentOut(*row) for row in db.session.execute(*_sent_out(path, list(amounts)))] if amounts else []
 
 
 @built_once
 def _sent_out(path: str, amounts: Sequence[Money]) -> Executable:
+    """Build the query for returnable payments of these amounts in and below an area (see `sent_out`)."""
     debit, back = get_alias(LedgerAccount, "debit"), get_alias(Posting, "back")
     asked_back = or_(
         exists().where(
@@ -106,7 +109,7 @@ def _sent_out(path: str, amounts: Sequence[Money]) -> Executable:
 
 
 class RefundOut(NamedTuple):
-    """Money that the bank sent back to a contributor, by its line: it may return."""
+    """A refund that the bank paid to a contributor, with its statement line."""
 
     match: BankMatch
     line: BankLine
@@ -118,17 +121,18 @@ class RefundOut(NamedTuple):
 
     @property
     def code(self) -> str:
-        """What goes with it from end to end."""
+        """The end-to-end reference sent to the bank."""
         return rules.refund_code(self.project, self.posting)
 
 
 def refunds_out(path: str, amount: Money) -> Sequence[RefundOut]:
-    """Refunds of one sum that the bank has shown, alone or in an order, in a place and below it, the newest first."""
+    """Return up to ten refunds of this amount that are matched to a bank line, in and below an area, newest first."""
     return [RefundOut(*row) for row in db.session.execute(*_refunds_out(path, amount))]
 
 
 @built_once
 def _refunds_out(path: str, amount: Money) -> Executable:
+    """Build the query for the ten newest refunds of this amount that are matched to a bank line."""
     debit = aliased(LedgerAccount)
     ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     went_back = select(PledgeMove.id).where(PledgeMove.act != "contribute", PledgeMove.amount == amount)
@@ -145,7 +149,7 @@ def _refunds_out(path: str, amount: Money) -> Executable:
         .where(
             starts_with(SubjectRow.path, path),
             BankMatch.undone_at.is_(None),
-            PledgeMove.id.in_(went_back.correlate(None)),  # begun with these, not with all matches
+            PledgeMove.id.in_(went_back.correlate(None)),  # filter before scanning all matches
         )
         .order_by(BankLine.booked_on.desc(), BankMatch.id.desc())
         .limit(10)
@@ -153,7 +157,7 @@ def _refunds_out(path: str, amount: Money) -> Executable:
 
 
 def refunds_waiting(matches: Sequence[BankMatch]) -> Sequence[tuple[Pledge, str, str, Money]]:
-    """The refunds among these that stand in no order: whose each is, its project's code and title, its sum."""
+    """Return (pledge, project code, title, amount) for the refunds among these matches that are in no active order."""
     debit = get_alias(LedgerAccount, "debit")
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     query = (
@@ -171,12 +175,14 @@ def refunds_waiting(matches: Sequence[BankMatch]) -> Sequence[tuple[Pledge, str,
 
 
 def went_out_with(back: BankLine) -> tuple[BankMatch, BankLine] | None:
-    """The line that shows the payment which came back with this one, when finance has called it not paid."""
+    """Return the (match, outgoing line) of the payment that `back` returns, if it was reported unpaid; otherwise
+    None.
+    """
     return _went_out([back.returned_id], back).get(back.returned_id) if back.returned_id else None
 
 
 class WentOut(NamedTuple):
-    """A line, and those of its matches and payments that a receipt may bring back."""
+    """An outgoing bank line, with the matches and payment ids that an incoming line may be returning."""
 
     line: BankLine
     matches: list[BankMatch]
@@ -184,7 +190,9 @@ class WentOut(NamedTuple):
 
 
 def may_bring_back(path: str, back: BankLine) -> dict[str, WentOut]:
-    """The same for a receipt that is not known as a return: by code, each payment or order that it may be."""
+    """Return, by code, the payments and orders reported unpaid that the unidentified incoming line `back` could be
+    returning.
+    """
     if back.returned_id is not None or back.amount < ZERO:
         return {}
     named = {code for code in back.codes.split() if not rules.is_order_code(code)}
@@ -195,7 +203,9 @@ def may_bring_back(path: str, back: BankLine) -> dict[str, WentOut]:
 
 
 def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
-    """Orders that went out as one sum, of which finance called several not paid: together as much as a receipt."""
+    """Return, by code, the lump-sum orders in which several payments reported unpaid add up to the incoming line
+    `back`.
+    """
     parts: dict[tuple[str, BankLine], list[tuple[OrderedPayment, BankMatch]]] = {}
     asked = _not_paid(path, back.amount, -back.amount, back.booked_on)
     for place, number, ordered, match, line in db.session.execute(*asked):
@@ -211,6 +221,9 @@ def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
 
 @built_once
 def _not_paid(path: str, came: Money, went: Money, on: date) -> Executable:
+    """Build the query for ordered items reported unpaid yet matched to an outgoing line of at least this amount,
+    booked by `on`.
+    """
     paid = Posting.act.in_(PAID_OUT)
     held = Posting.voucher_id == func.coalesce(OrderedPayment.payment_id, OrderedPayment.refund_id)
     return (
@@ -229,9 +242,10 @@ def _not_paid(path: str, came: Money, went: Money, on: date) -> Executable:
 
 
 def called_back() -> ColumnElement[bool]:
-    """Of a `BankLine`: it names nothing, and is the return of a payment or a refund on finance's word alone.
+    """Return the SQL condition that an incoming `BankLine` has no reference and is a return only because finance
+    said so.
 
-    So too once it is matched to a reversal, which that word may have made possible.
+    It still holds once the line is matched to a reversal, which that decision may have enabled.
     """
     said, live = get_alias(BankMatch, "called back"), get_alias(BankMatch, "instead")
     posting = get_alias(Posting, "instead of called back")
@@ -244,6 +258,9 @@ def called_back() -> ColumnElement[bool]:
 
 
 def _went_out(payments: Sequence[int], back: BankLine) -> dict[int, tuple[BankMatch, BankLine]]:
+    """Return payment id -> (match, outgoing line) for those payments that were reported unpaid but booked no later
+    than `back`.
+    """
     unpaid = exists().where(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.unpaid != "")
     query = (
         select(PaymentRequest.id, BankMatch, BankLine)
@@ -259,9 +276,9 @@ def _went_out(payments: Sequence[int], back: BankLine) -> dict[int, tuple[BankMa
 
 
 def went_by(order: PaymentOrder, one: RefundOut) -> bool:
-    """Whether a refund's line is of the order it stands in now, and cannot be of an earlier attempt.
+    """Return whether a refund's bank line was produced by `order` rather than by an earlier attempt.
 
-    An order made after the line was known did not send it. What finance called not paid since may have.
+    It was not if the line predates the order, and may not have been if an earlier order was reported unpaid since.
     """
     assert one.ordered is not None
     known_at = db.session.get_one(BankStatement, one.line.statement_id).at
@@ -281,12 +298,13 @@ def went_by(order: PaymentOrder, one: RefundOut) -> bool:
 
 
 def in_doubt(accounts: Collection[int]) -> set[int | None]:
-    """Refunds whose return was undone, while nobody has said anew what the line is that they went out with."""
+    """Return the ids of refunds whose recorded return was undone and whose outgoing line is still unreconciled."""
     return set(db.session.scalars(*_select_in_doubt(list(accounts))))
 
 
 @built_once
 def _select_in_doubt(accounts: Sequence[int]) -> Select[int | None]:
+    """Build the query for refunds whose recorded return was undone and whose outgoing line is still unreconciled."""
     back, live = aliased(BankMatch), aliased(BankMatch)
     lines = select(BankLine.id).where(
         BankLine.account_id.in_(accounts),
@@ -303,7 +321,7 @@ def _select_in_doubt(accounts: Sequence[int]) -> Select[int | None]:
 
 
 def said_together(match: BankMatch) -> Sequence[BankMatch]:
-    """What was said at once of the two lines by which such money went out and came back."""
+    """Return the active matches recorded together with `match` for an outgoing line and its return."""
     query = select(BankMatch).where(
         BankMatch.sent_back, BankMatch.at == match.at, BankMatch.undone_at.is_(None)
     )
@@ -311,7 +329,10 @@ def said_together(match: BankMatch) -> Sequence[BankMatch]:
 
 
 def undone_together(said: Sequence[BankMatch]) -> Sequence[BankMatch]:
-    """What falls with what was said of a line. An order's one sum and all that came back of it stand as one."""
+    """Return all the matches that must be undone with `said`.
+
+    A lump-sum order line and all its returns are undone together.
+    """
     first, live = said[0], BankMatch.undone_at.is_(None)
     line: int | None = first.line_id
     if first.sent_back:
@@ -326,7 +347,7 @@ def undone_together(said: Sequence[BankMatch]) -> Sequence[BankMatch]:
 
 
 def paid_by(matches: Sequence[BankMatch]) -> Sequence[int]:
-    """The payments that went out, or came back, by what a line was matched to."""
+    """Return the ids of the payments that these matches show as paid, reversed or returned."""
     query = select(PaymentRequest.id).join(Posting, Posting.voucher_id == PaymentRequest.id)
     back = {one.line_id: one.at for one in matches if one.sent_back}
     before = select(BankMatch.posting_id).where(

@@ -1,6 +1,6 @@
-"""How banks head the columns of a statement, and where the headings stand in a file. Pure.
+"""Locating the heading row and columns in a bank statement table.
 
-The five large banks, CMB, CMBC, Ping An and CIB, as their online banking gives statements of companies.
+Covers the corporate online-banking exports of the five large banks, CMB, CMBC, Ping An and CIB.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ COLUMNS: Mapping[str, list[str]] = {
     column: names.split()
     for column, names in re.findall(r"^(\w+):([^:]+)(?:\n(?=\w)|$)", _NAMES.strip("\n"), re.MULTILINE)
 }
-"""What banks call each column, the surest name first; brackets, spaces and strokes are left out."""
+"""The headings that banks use for each column, most reliable first, ignoring brackets, spaces and slashes."""
 _CALLED = """
 on:交易日期 out:借方金额（支出） in:贷方金额（收入） amount:金额（收入和支出在一列） way:借贷标志 balance:余额
 name:对方户名 number:对方账号 other:对方户名和账号 payer:付款人户名 payer_number:付款人账号
@@ -53,17 +53,17 @@ payee:收款人户名 payee_number:收款人账号 text:摘要、用途 serial:�
 STATEMENT = Table(
     tuple(Column(key, name, kinds.TEXT) for key, name in (one.split(":") for one in _CALLED.split()))
 )
-"""What a person may say that a column is."""
+"""The columns to which a user can map a heading by hand."""
 _WORDS = "摘要 用途 附言 备注 交易用途 交易摘要 业务摘要 客户摘要 交易附言 其它摘要 摘要说明"  # zh only
 TEXTS = _WORDS.split()
 SAMPLE = "交易日期,借方金额,贷方金额,余额,对方户名,对方账号,摘要,流水号\r\n"  # zh only
-"""An empty statement, for whoever copies it from paper."""
+"""A blank CSV template for copying a statement from paper."""
 _KNOWN = {*TEXTS, *(name for names in COLUMNS.values() for name in names)}
 _OR_PAYER = re.compile("(?<=收)[(（](付)[)）](?=方)")  # zh only
 HEADED_WITHIN = 40
-"""Lines that may stand above the headings."""
+"""The number of leading rows searched for headings."""
 MOST = 50_000
-"""Lines of a file."""
+"""The maximum number of lines in a file."""
 
 NO_HEADINGS = Refusal(
     "no_statement_headings",
@@ -81,28 +81,28 @@ TEN_THOUSANDS = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """A statement's lines as texts, and where its columns are."""
+    """A statement table: its rows as text and the positions of its columns."""
 
     above: str
-    """What stands above the headings, a tab between its cells."""
+    """The cells above the heading row, joined by tabs."""
     rows: Sequence[tuple[int, list[str]]]
-    """Each with something in it, by its number in the file."""
+    """The non-empty rows, with their row numbers in the file."""
     places: Mapping[str, int]
     texts: Sequence[int]
     width: int
-    """How long rows may be; 0 where cells cannot have been split."""
+    """The maximum row length; 0 if cells cannot have been split by stray commas."""
     day: str
-    """What heads the days."""
+    """The normalised heading of the date column."""
     unread: Sequence[str]
-    """Headings that nobody knows, with something written below them."""
+    """Unrecognised headings of columns that contain data."""
     either_side: bool = False
-    """Whether the other side is headed as payee with the payer in brackets."""
+    """Whether the counterparty heading has the combined payee/payer form 收(付)方."""
 
 
 def find(book: Workbook, told: Mapping[str, str] | None = None) -> Found:
-    """Where the statement stands in a file; refused when there is none, or more than one.
+    """Locate the statement table in a workbook. Raises `Refused` if there is none or more than one.
 
-    `told` says by hand which column a heading is: its key in `STATEMENT`, or nothing where it is left out.
+    `told` maps headings by hand to `STATEMENT` keys; an empty key ignores the column.
     """
     said = {normalize_heading(heading): key for heading, key in (told or {}).items()}
     closest: list[str] = []
@@ -118,7 +118,7 @@ def find(book: Workbook, told: Mapping[str, str] | None = None) -> Found:
 
 
 def _closest(sheet: Sheet, said: Mapping[str, str]) -> list[str]:
-    """What is not understood of the row that says most: a person may say what it is."""
+    """Return the unrecognised headings of the row that most resembles a heading row, for the user to map."""
     known, best = 1, []
     for row in sheet.rows[:HEADED_WITHIN]:
         heading = [str(cell) for cell in row]
@@ -129,6 +129,7 @@ def _closest(sheet: Sheet, said: Mapping[str, str]) -> list[str]:
 
 
 def _unknown(heading: Sequence[str], known: Collection[int], said: Mapping[str, str]) -> list[str]:
+    """Return the headings that are not at a `known` position, mapped by hand in `said` or otherwise recognised."""
     others = (text.clean_line(cell) for at, cell in enumerate(heading) if at not in known)
     return [
         name
@@ -138,6 +139,10 @@ def _unknown(heading: Sequence[str], known: Collection[int], said: Mapping[str, 
 
 
 def _on(sheet: Sheet, said: Mapping[str, str]) -> Found | None:
+    """Return the statement table on this sheet, or None if no row has date and amount headings.
+
+    Raises `Refused` if amounts are not in yuan or there are too many rows.
+    """
     for at, heading in enumerate(sheet.rows[:HEADED_WITHIN]):
         places, texts = _places([str(cell) for cell in heading], said)
         if "on" not in places or not ({"out", "in"} <= places.keys() or "amount" in places):
@@ -165,10 +170,12 @@ def _on(sheet: Sheet, said: Mapping[str, str]) -> Found | None:
 
 
 def _ends_empty(rows: Sequence[Sequence[Value]], width: int) -> bool:
+    """Return whether every row is empty beyond the first `width` cells."""
     return not any(any(row[width:]) for row in rows)
 
 
 def _filled(sheet: Sheet, start: int) -> Iterator[tuple[int, list[str]]]:
+    """Yield (1-based row number, cell texts) for the non-empty rows from index `start`."""
     for number, row in enumerate(sheet.rows[start:], start + 1):
         cells = [as_text(cell) for cell in row]
         if any(cells):
@@ -176,9 +183,9 @@ def _filled(sheet: Sheet, start: int) -> Iterator[tuple[int, list[str]]]:
 
 
 def as_text(cell: Value) -> str:
-    """A cell without what banks put around numbers so that a spreadsheet leaves them alone."""
+    """Return a cell as text, without the ``'`` or ``="..."`` that banks wrap around numbers."""
     if isinstance(cell, float):
-        # Beyond fifteen digits a spreadsheet has lost some: written so that it is seen.
+        # Spreadsheets lose digits beyond 15; scientific notation makes the loss detectable.
         return f"{cell:.5E}" if abs(cell) >= 1e15 else f"{cell:.6f}".rstrip("0").rstrip(".")
     if isinstance(cell, date):
         return cell.isoformat()[:10]
@@ -188,7 +195,10 @@ def as_text(cell: Value) -> str:
 
 
 def _places(heading: Sequence[str], said: Mapping[str, str]) -> tuple[dict[str, int], list[int]]:
-    """Where each column is, by its surest name, and all that hold words. What a person `said` is surer."""
+    """Return (column key -> index, indexes of memo columns) for a heading row.
+
+    Manual mappings in `said` take priority.
+    """
     named = [normalize_heading(cell) for cell in heading]
     own = {said[name]: at for at, name in enumerate(named) if said.get(name)}
     whole = [normalize_heading(_OR_PAYER.sub(r"\1", cell)) for cell in heading]
@@ -199,10 +209,11 @@ def _places(heading: Sequence[str], said: Mapping[str, str]) -> tuple[dict[str, 
         if at is not None:
             places[column] = at
     if "own" in places and free[places["own"]] == "账号" and not _names_other(places):  # zh only
-        places["number"] = places.pop("own")  # the other side's, where nothing else is
+        places["number"] = places.pop("own")  # with no other counterparty column, this must be theirs
     words = {name for name, key in said.items() if key == "text"} | {*TEXTS} - said.keys()
     return places, [at for at, name in enumerate(named) if name in words]
 
 
 def _names_other(places: Mapping[str, int]) -> bool:
+    """Return whether any counterparty column was found."""
     return any(column in places for column in ("name", "number", "other", "payee", "payer"))

@@ -1,7 +1,7 @@
-"""The table that Chinese online banking gives, CSV or spreadsheet: every bank heads its columns otherwise. Pure.
+"""Pure parser for CSV and spreadsheet statements from Chinese online banking.
 
-Titles may stand above the headings and sums below the lines; amounts come in two columns, or in one with a mark
-beside it; the newest line may stand first. Where the file gives balances, each line is checked against the one before.
+Handles titles and footers, amounts in two columns or one with a debit/credit mark, and either sort order. Running
+balances, where present, are checked line by line.
 """
 
 from __future__ import annotations
@@ -98,15 +98,17 @@ def read(
     closing: Money | None = None,
     told: Mapping[str, str] | None = None,
 ) -> Read:
-    """The statement in a file. The balances are as a person read them off, for files that have none.
+    """Parse a CSV or spreadsheet statement; bad rows are returned as faults.
 
-    `told` says by hand which column a heading is (`columns.STATEMENT`).
+    `opening` and `closing` are typed balances for files that have none. `told` maps headings by hand to
+    `columns.STATEMENT` keys.
     """
     found = columns.find(read_workbook(data), told)
     return replace(_read(found, today, opening, closing), unread=found.unread)
 
 
 def _read(found: columns.Found, today: date, opening: Money | None, closing: Money | None) -> Read:
+    """Convert a located table into a balance-checked statement, or into a list of faults."""
     rows = _unsigned(_by_mark([*_without_feet(_rows(found), found.day)]), "out")
     lines, faults = [], [Fault(rows[0].line, NO_WAY)] if _says_no_way(rows) else []
     zero = [row.line for row in rows if _is_zero(row.cells)]
@@ -138,7 +140,9 @@ def _read(found: columns.Found, today: date, opening: Money | None, closing: Mon
 
 
 def _quiet(above: str, today: date, opening: Money | None, closing: Money | None, own: str) -> Statement:
-    """A month without a line: until the last day the file names, or else the last of the month before."""
+    """Build a statement with no lines, ending on the last date in the title `above`, or else at the end of last
+    month. Raises `Refused` unless both balances are given and equal.
+    """
     require(opening is not None and closing is not None, QUIET)
     assert opening is not None and closing is not None
     days = [_as_date(match) for match in _DAY_WITHIN.finditer(normalize("NFKC", _OWN.sub("", above)))]
@@ -150,6 +154,7 @@ def _quiet(above: str, today: date, opening: Money | None, closing: Money | None
 
 
 def _as_date(match: re.Match[str]) -> date | None:
+    """Return the date in a year-month-day regex match, or None if it is invalid."""
     try:
         return date(*(int(part) for part in match.groups() if part))
     except ValueError:
@@ -157,12 +162,16 @@ def _as_date(match: re.Match[str]) -> date | None:
 
 
 def _is_zero(cells: Mapping[str, str]) -> bool:
-    """A line that says that nothing moved, such as a tax on no interest."""
+    """Return whether the row's amounts are all zero, such as tax on zero interest."""
     amounts = [cells[column] for column in ("out", "in", "amount") if cells.get(column)]
     return bool(amounts) and all(re.fullmatch(r"[-+]?0+(?:\.0+)?", amount) for amount in amounts)
 
 
 def _between(lines: Sequence[Line], opening: Money | None, closing: Money | None, own: str) -> Statement:
+    """Build a statement from ordered lines, deriving missing balances from running ones.
+
+    Raises `Refused` if that is impossible.
+    """
     first, last = lines[0], lines[-1]
     if first.balance is not None and last.balance is not None:
         opening = opening if opening is not None else first.balance - first.amount
@@ -174,6 +183,7 @@ def _between(lines: Sequence[Line], opening: Money | None, closing: Money | None
 
 
 def _rows(found: columns.Found) -> Iterator[_Row]:
+    """Yield each table row with its cells keyed by column, signs normalised and memo columns joined."""
     for number, row in found.rows:
         cells = {column: row[at] if at < len(row) else "" for column, at in found.places.items()}
         cells |= {column: _signed(cells[column]) for column in _SUMS if column in cells}
@@ -184,13 +194,13 @@ def _rows(found: columns.Found) -> Iterator[_Row]:
 
 
 def _signed(typed: str) -> str:
-    """A figure below zero with a plain minus before it, whether it had another dash, one behind it, or brackets."""
+    """Rewrite a negative number written with brackets, a trailing minus or another dash to use a leading minus."""
     below = _BELOW.fullmatch(kinds.compact(typed))
     return "-" + "".join(below.groups("")) if below else typed
 
 
 def _without_feet(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
-    """Some banks write how many lines there were, and their sums, in a row below these words."""
+    """Yield the transaction rows, skipping footers and the count row that some banks put below a "笔数" label."""
     before = ""
     for row in rows:
         first = row.cells["first"]
@@ -201,7 +211,7 @@ def _without_feet(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
 
 
 def _is_foot(row: _Row, day: str) -> bool:
-    """A sum, a remark, the headings of the next page: it says what it is. With a day, only a balance carried over."""
+    """Return whether a row is a total, remark, repeated heading or carried-over balance rather than a transaction."""
     if _DAY.fullmatch(row.cells["on"]):
         moved = any(row.cells.get(column, "").strip("-—") for column in ("out", "in", "amount"))
         return not moved and _CARRIED.search(row.text) is not None
@@ -209,7 +219,10 @@ def _is_foot(row: _Row, day: str) -> bool:
 
 
 def _by_mark(rows: list[_Row]) -> list[_Row]:
-    """One column of amounts as two, by the mark beside it. Beside signed ones a kind of business (收费) is no mark."""
+    """Split a single amount column into out and in columns by its debit/credit mark.
+
+    Signed amounts are left unsplit if the mark column holds business types such as 收费.
+    """
     if not rows or "way" not in rows[0].cells or {"out", "in"} <= rows[0].cells.keys():
         return rows
     ways = [row.cells["way"].upper() for row in rows]
@@ -225,7 +238,7 @@ def _by_mark(rows: list[_Row]) -> list[_Row]:
 
 
 def _unsigned(rows: list[_Row], side: str) -> list[_Row]:
-    """Some banks write one side below zero although its column or mark says which it is; then every such figure is."""
+    """Strip the minus signs from column `side` if all its amounts are negative, as some banks write them."""
     if not all(
         row.cells[side].startswith("-") for row in rows if re.search("[1-9]", row.cells.get(side, ""))
     ):
@@ -237,7 +250,7 @@ def _unsigned(rows: list[_Row], side: str) -> list[_Row]:
 
 
 def _says_no_way(rows: Sequence[_Row]) -> bool:
-    """One column of amounts without a mark beside it, and not one of them signed."""
+    """Return whether direction is unknowable: one amount column, no debit/credit mark and no signed amount."""
     cells = [row.cells for row in rows]
     if not cells or "way" in cells[0] or {"out", "in"} <= cells[0].keys():
         return False
@@ -245,6 +258,7 @@ def _says_no_way(rows: Sequence[_Row]) -> bool:
 
 
 def _line(row: _Row, today: date) -> Line:
+    """Parse one table row into a `Line`. Raises `_Wrong` if it is invalid."""
     cells = row.cells
     if cells["wide"]:
         raise _Wrong(TOO_WIDE)
@@ -273,7 +287,9 @@ def _line(row: _Row, today: date) -> Line:
 
 
 def _named(cells: Mapping[str, str], name: str, number: str) -> tuple[str, str]:
-    """Name and account of the other side; some banks write both into one cell."""
+    """Return the counterparty's (name, account number), falling back to columns `name` and `number`, then to a
+    combined cell.
+    """
     said = cells.get("name") or cells.get(name, ""), cells.get("number") or cells.get(number, "")
     if any(said) or not cells.get("other"):
         return said
@@ -282,6 +298,7 @@ def _named(cells: Mapping[str, str], name: str, number: str) -> tuple[str, str]:
 
 
 def _day(typed: str, today: date) -> date:
+    """Parse a transaction date. Raises `_Wrong` if it is unreadable, ambiguous or in the future."""
     match = _DAY.fullmatch(written := normalize("NFKC", typed))
     if not match:
         raise _Wrong(kinds.why_no_day(written, WHICH_DAY, DAY_COUNT, BAD_DAY), typed)
@@ -296,7 +313,10 @@ def _day(typed: str, today: date) -> date:
 
 
 def _amount(cells: Mapping[str, str]) -> Money:
-    """Above zero in, below zero out. A red figure in one column counts as one in the other."""
+    """Return the row's signed amount (positive is incoming).
+
+    Raises `_Wrong` if it is missing, in both columns or has no direction.
+    """
     if "out" in cells and "in" in cells:
         out, in_ = _sum(cells["out"]), _sum(cells["in"])
         if out and in_:
@@ -313,6 +333,7 @@ def _amount(cells: Mapping[str, str]) -> Money:
 
 
 def _sum(typed: str) -> Money:
+    """Parse a signed amount, treating blanks and dashes as zero. Raises `_Wrong` if it is invalid."""
     plain = normalize_width(typed).replace(" ", "")
     if plain in ("", "-", "--", "—"):
         return ZERO
@@ -326,14 +347,15 @@ def _sum(typed: str) -> Money:
 def _looks_turned(
     rows: Sequence[_Row], first: Line, last: Line, opening: Money | None, closing: Money | None
 ) -> bool:
-    """Whether the newest line seems to stand first.
+    """Return whether the file seems to list the newest line first.
 
-    The first of these that differs tells: day, a typed balance, time, a running number.
+    Compares the first and last lines by date, then typed balances, time and serial number.
     """
     written = {row.line: row.cells["on"] for row in rows}
     counted = len(first.serial) == len(last.serial) and (first.serial + last.serial).isdigit()
 
     def age(line: Line) -> tuple[object, ...]:
+        """Return a key by which later lines compare as greater."""
         opens = line.balance is not None and line.balance - line.amount == opening
         time = [int(part) for part in re.findall(r"\d{1,14}", written[line.line])]
         return line.on, not opens, line.balance == closing, time, counted and line.serial
@@ -342,9 +364,9 @@ def _looks_turned(
 
 
 def _in_order(lines: Sequence[Line], turned: bool) -> tuple[Sequence[Line], int]:
-    """The lines oldest first, and the number of the one where the balances do not go on; 0 when all do.
+    """Return the lines oldest first, and the row number at which the running balance breaks (0 if it never does).
 
-    Lines that cancel out go on in either direction: then it counts whether they look `turned`.
+    If the balances fit in both directions, `turned` (newest first) decides.
     """
     newest_first = lines[0].on > lines[-1].on
     if any(line.balance is None for line in lines):
@@ -361,6 +383,7 @@ def _in_order(lines: Sequence[Line], turned: bool) -> tuple[Sequence[Line], int]
 
 
 def _broken(lines: Sequence[Line]) -> list[int]:
+    """Return the row numbers whose balance does not follow from the previous line's."""
     return [
         after.line
         for before, after in pairwise(lines)

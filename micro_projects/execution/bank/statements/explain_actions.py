@@ -1,4 +1,4 @@
-"""Lines of a general account that are not the projects': explained many at once, and from then on by a rule."""
+"""Commands that explain bank lines unrelated to projects: singly, in bulk or by a saved rule."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def explain(
     sent_back: bool = False,
     rule: BankRule | None = None,
 ) -> None:
-    """The ledger has nothing of a line, for this reason. The caller has permitted it."""
+    """Record that a bank line has no ledger posting, and why. The caller has checked permission."""
     db.session.add(
         BankMatch(
             line_id=line.id,
@@ -69,9 +69,10 @@ def explain_together(
     now: datetime,
     *only: ColumnElement[bool],
 ) -> None:
-    """Many lines, one reason. Refused whole when one of them may be a payment, or was decided meanwhile.
+    """Explain the bank lines with these keys with one reason, all or none. Raises `Refused` if one may be a project
+    payment or was reconciled meanwhile.
 
-    `only`: as `explain_queries.among` found before the act.
+    `only` narrows the lookup and comes from `explain_queries.among`.
     """
     permit(by, "bank.settle", place.id, place.path)
     _explain_all(by, place, keys, explain_queries.foreign(place, *only), ground, reason, now)
@@ -87,6 +88,10 @@ def _explain_all(
     now: datetime,
     rule: BankRule | None = None,
 ) -> None:
+    """Store one explanation for all the lines in `keys`.
+
+    Raises `Refused` if a line is not in `there` or the reason is missing.
+    """
     require(keys, refusals.NO_LINES)
     require(ground in rules.GROUNDS and reason.strip(), refusals.REASON_NEEDED)
     lines = {one.key: one.line for one in there}
@@ -96,7 +101,7 @@ def _explain_all(
 
 
 class _Said(NamedTuple):
-    """What is said of a line, by hand or by a rule."""
+    """An explanation of one line, given by hand or by a saved rule."""
 
     line: BankLine
     ground: str
@@ -105,6 +110,7 @@ class _Said(NamedTuple):
 
 
 def _keep(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int:
+    """Store the explanations, write the audit entry and return how many took effect without review."""
     count = _store(by, place, said, now)
     journal.write_audit_entry(
         by, "bank.explain", None, now, place=place.id, lines=[one.line.id for one in said]
@@ -140,9 +146,10 @@ def remember(
     now: datetime,
     *only: ColumnElement[bool],
 ) -> BankRule:
-    """These lines, and from now on all like them, have this reason. `like` is whom a line names, and what it says.
+    """Save and return a rule that explains these lines and all similar ones. `like` is (counterparty, memo text).
 
-    `only`: as `explain_queries.among` found before the act.
+    Raises `Refused` if the rule is too broad or also matches listed lines that were not selected. `only` narrows
+    the lookup and comes from `explain_queries.among`.
     """
     permit(by, "bank.settle", place.id, place.path)
     who, words = (one.strip() for one in like)
@@ -177,7 +184,10 @@ def remember(
 def explain_remembered(
     by: Actor, place: Place, now: datetime, waiting: Sequence[Foreign] | None = None
 ) -> int:
-    """What the rules say of lines that wait, or of those `waiting` just now; how many. The caller has permitted it."""
+    """Apply the area's saved rules to unreconciled lines (or to `waiting`) and return how many were explained.
+
+    The caller has checked permission.
+    """
     kept = explain_queries.remembered(place.id)
     if waiting is None:
         waiting = (
@@ -196,7 +206,7 @@ def explain_remembered(
 
 
 def end_rule(by: Actor, place: Place, rule: BankRule, now: datetime) -> None:
-    """It explains nothing any more; what it explained stays."""
+    """Deactivate a saved explanation rule. Lines it already explained stay explained."""
     permit(by, "bank.settle", place.id, place.path)
     require(rule.ended_at is None, refusals.RULE_ENDED)
     rule.ended_at, rule.ended_by = now, by.id

@@ -1,4 +1,4 @@
-"""Lines that have nothing to do with the projects, as far as anybody can tell; and the rules that explain them."""
+"""Queries for bank lines unrelated to projects, and for the saved rules that explain them."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require_found
 
 MOST_NAMED = 2000
-"""Lines that one statement names by their keys."""
+"""The maximum number of line ids listed in one SQL statement."""
 
 
 class Foreign(NamedTuple):
-    """An undecided line of which the ledger has nothing, in clear."""
+    """An unreconciled bank line with no ledger counterpart, with its decrypted text."""
 
     line: BankLine
     statement: int
@@ -41,15 +41,15 @@ class Foreign(NamedTuple):
 
     @property
     def key(self) -> str:
-        """What a form calls it."""
+        """The line's form value: statement number and line number."""
         return f"{self.statement}-{self.line.number}"
 
 
 def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
-    """Undecided lines that surely are no payment of a project, oldest first; `only`: which are looked at.
+    """Return the unreconciled lines that cannot be project money, oldest first; `only` adds filters.
 
-    Left to people, one by one: what names a payment or a firm that works here, came back, or is as much as something
-    the bank has not shown yet, or as something struck at about that time.
+    Excludes lines that name a payment or a local contractor, are returns, or equal an unmatched ledger movement or
+    a posting cancelled around that time. Those need individual decisions.
     """
     accounts = queries.accounts(place.id)
     ids = [one.id for one in accounts]
@@ -81,7 +81,7 @@ def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
 
 
 def _refunds(path: str) -> dict[Money, list[str]]:
-    """To whom each sum went back, of what was contributed in a place and below it."""
+    """Return the names of refunded contributors in and below an area, keyed by refund amount."""
     query = (
         select(PledgeMove.amount, Pledge.name)
         .join(Pledge, Pledge.id == PledgeMove.pledge_id)
@@ -95,12 +95,17 @@ def _refunds(path: str) -> dict[Money, list[str]]:
 
 
 def _came_back(words: Words, refunded: Sequence[str]) -> bool:
-    """Whether a line may be the return of what went to one of these: it says so, or names them."""
+    """Return whether a line could be a returned refund to one of the `refunded` names: its memo says so or it names
+    one.
+    """
     return any(rules.says_sent_back(words.text) or rules.same_name(name, words.name) for name in refunded)
 
 
 def among(fitting: Sequence[Foreign], read: Sequence[Foreign]) -> ColumnElement[bool]:
-    """For an act: the lines found `fitting` among those `read` before it, and all that came since. No line changes."""
+    """Return an SQL condition selecting the `fitting` lines plus any newer than those `read`.
+
+    Lines are immutable, so this safely narrows the re-check under the write lock.
+    """
     if len(fitting) > MOST_NAMED:
         return true()
     newest = max((one.line.id for one in read), default=0)
@@ -108,20 +113,21 @@ def among(fitting: Sequence[Foreign], read: Sequence[Foreign]) -> ColumnElement[
 
 
 def naming(names: Sequence[str]) -> ColumnElement[bool]:
-    """The lines that name one of these; an empty name stands for anybody."""
+    """Return the SQL condition that a line's counterparty is one of `names`; an empty name matches anyone."""
     if not all(map(rules.plain_name, names)):
         return true()
     return BankLine.name_index.in_([seals.name_index(name) for name in names])
 
 
 def _firms(path: str) -> frozenset[bytes]:
-    """The keyed names and accounts of the firms that worked in a place."""
+    """Return the blind indexes of the names and account numbers of contractors that worked in an area."""
     rows = db.session.execute(*_firms_in(path)).all()
     return frozenset([*(seals.name_index(row[0]) for row in rows), *(row[1] for row in rows if row[1])])
 
 
 @built_once
 def _firms_in(path: str) -> Executable:
+    """Build the query for the names and account indexes of contractors that worked in an area."""
     worked = working(starts_with(SubjectRow.path, path))
     return (
         select(Contractor.name, PayeeAccount.number_index)
@@ -132,7 +138,7 @@ def _firms_in(path: str) -> Executable:
 
 
 def undone(line_ids: Sequence[int]) -> set[int]:
-    """Lines whose explanation somebody took back or rejected: no rule gives it to them again."""
+    """Return those of the line ids whose explanation was undone or rejected. Saved rules skip them."""
     span = (min(line_ids, default=0), max(line_ids, default=0))
     taken_back = select(BankMatch.line_id).where(
         BankMatch.line_id.between(*span), BankMatch.undone_at.is_not(None), BankMatch.posting_id.is_(None)
@@ -145,19 +151,19 @@ def undone(line_ids: Sequence[int]) -> set[int]:
 
 
 class Remembered(NamedTuple):
-    """A rule, whom and what it speaks of, and how many lines it explained."""
+    """A saved rule with its decrypted pattern and the number of lines it explains."""
 
     rule: BankRule
     like: Words
     lines: int
 
     def fits(self, words: Words) -> bool:
-        """Whether it speaks of a line that says this."""
+        """Return whether the rule matches a line with this counterparty and memo."""
         return rules.is_like(self.like.name, self.like.text, words.name, words.text)
 
 
 def remembered(place_id: int, *, ended: bool = False) -> list[Remembered]:
-    """A place's rules, the newest first; with those that were ended, when asked."""
+    """Return an area's saved explanation rules, newest first, including deactivated ones if `ended`."""
     lines = select(func.count()).where(BankMatch.rule_id == BankRule.id, BankMatch.undone_at.is_(None))
     query = select(BankRule, lines.correlate(BankRule).scalar_subquery()).where(BankRule.place_id == place_id)
     if not ended:
@@ -167,13 +173,13 @@ def remembered(place_id: int, *, ended: bool = False) -> list[Remembered]:
 
 
 def rule(place_id: int, number: int) -> BankRule:
-    """One rule; refused (404) when there is none."""
+    """Return an area's saved explanation rule by number. Raises `Refused` (404) if there is none."""
     query = select(BankRule).where(BankRule.place_id == place_id, BankRule.number == number)
     return require_found(db.session.scalar(query), NO_SUCH)
 
 
 def next_number(place_id: int) -> int:
-    """The number of a place's next rule."""
+    """Return the number for the area's next saved rule."""
     return (
         db.session.scalar(select(func.max(BankRule.number)).where(BankRule.place_id == place_id)) or 0
     ) + 1

@@ -1,4 +1,4 @@
-"""Many lines explained at once, and the rules that explain those to come."""
+"""Views for explaining bank lines in bulk and managing saved rules."""
 
 from __future__ import annotations
 
@@ -31,7 +31,10 @@ from micro_projects.web.transactions import begin_write
 @bp.route("/c/<place>/bank/lines/explain", methods=["GET", "POST"])
 @allow("bank.settle")
 def explain_lines(place: str) -> Any:
-    """Choose lines that are alike, and say what they are; `look` only shows them."""
+    """Show or process the form that finds similar bank lines and explains them together.
+
+    The `look` button only searches.
+    """
     here, find, form = get_permitted_place(place, "bank.settle"), FindLike(), ExplainTogether()
     there = explain_queries.foreign(here)
     if request.method != "POST":
@@ -45,6 +48,7 @@ def explain_lines(place: str) -> Any:
         form.lines.data = [one.key for one in found[: rules.MOST_TOGETHER]]
 
     def do(now: datetime) -> None:
+        """Explain the selected lines, also saving a rule if requested."""
         keys, said = form.lines.data or [], (form.ground.data, form.reason.data or "", now, only)
         if form.remember.data:
             explain_actions.remember(get_actor(), here, keys, (who, words), *said)
@@ -52,6 +56,7 @@ def explain_lines(place: str) -> Any:
             explain_actions.explain_together(get_actor(), here, keys, *said)
 
     def page(refused: Refused | None) -> str:
+        """Render the bulk explanation form with any error."""
         return render_template(
             "execution/bank/statements/explain.html",
             place=here,
@@ -66,7 +71,9 @@ def explain_lines(place: str) -> Any:
 
 
 def _begin_like(find: FindLike, there: Sequence[Foreign], key: str) -> None:
-    """With whom and what one line names; numbers in its text are those of its day or paper."""
+    """Prefill the search form from the line with this key: its counterparty and the longest non-numeric word of its
+    memo.
+    """
     one = next((one for one in there if one.key == key), None)
     if one is not None:
         find.who.data = one.words.name
@@ -74,6 +81,7 @@ def _begin_like(find: FindLike, there: Sequence[Foreign], key: str) -> None:
 
 
 def _said(one: Foreign) -> str:
+    """Return a bank line's checkbox label: date, direction, amount, counterparty and memo."""
     words = " · ".join(part for part in (one.words.name, one.words.text) if part)
     sum_ = money(Money(abs(one.line.amount.fen)))
     facts = {"day": day(one.line.booked_on), "sum": sum_, "words": words}
@@ -84,7 +92,7 @@ def _said(one: Foreign) -> str:
 @bp.get("/c/<place>/bank/rules")
 @allow("bank.look")
 def line_rules(place: str) -> Any:
-    """What lines are explained by themselves."""
+    """List the area's saved explanation rules, including deactivated ones."""
     here = get_permitted_place(place, "bank.look")
     return render_template(
         "execution/bank/statements/rules.html",
@@ -96,13 +104,14 @@ def line_rules(place: str) -> Any:
 
 
 def _may_settle(place: Place) -> bool:
+    """Return whether the current user may reconcile the area's bank lines."""
     return may(get_actor(), "bank.settle", place.id, place.path)
 
 
 @bp.post("/c/<place>/bank/rules/<int:number>/end")
 @allow("bank.settle")
 def end_line_rule(place: str, number: int) -> Any:
-    """It explains nothing from now on."""
+    """Deactivate a saved explanation rule and redirect to the list."""
     here = get_permitted_place(place, "bank.settle")
     with begin_write() as now:
         explain_actions.end_rule(get_actor(), here, explain_queries.rule(here.id, number), now)

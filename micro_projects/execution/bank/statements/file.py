@@ -1,4 +1,4 @@
-"""An uploaded statement made ready to be kept: read, its words sealed, its lines told apart. Done before the act."""
+"""Parsing, encrypting and fingerprinting an uploaded statement before the write transaction begins."""
 
 from __future__ import annotations
 
@@ -32,15 +32,15 @@ from micro_projects.tables import marked_up
 
 @dataclass(frozen=True, slots=True)
 class Ready:
-    """A statement whose words nobody can read any more but through the vault."""
+    """A parsed statement with its lines encrypted, ready to insert."""
 
     statement: Statement
     digest: bytes
     wrapped: bytes
     lines: Sequence[dict[str, Any]]
-    """Columns of `BankLine` but those that only the database knows."""
+    """`BankLine` column values, except ids."""
     corrects: bool = False
-    """Whether its file came before, with other balances typed beside it."""
+    """Whether this re-imports a known file with corrected typed balances."""
 
 
 def read(
@@ -50,7 +50,7 @@ def read(
     closing: Money | None,
     told: Mapping[str, str] | None = None,
 ) -> Read:
-    """What is in the file, whichever of the two formats it has. `told`: what columns are, said by hand."""
+    """Parse an uploaded statement as camt.053 XML or as a table. `told` maps table headings to columns by hand."""
     start = data[:2000].replace(b"\0", b"").lstrip(b"\xef\xbb\xbf\xff\xfe \r\n\t")
     if start.startswith(b"<") and not marked_up.is_one(start.decode("latin-1")):
         return xml_statement.read(data)
@@ -58,28 +58,31 @@ def read(
 
 
 def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> list[Ready]:
-    """Seal what was read; refused when it is of another account."""
+    """Encrypt and fingerprint parsed statements for import. Raises `Refused` if one belongs to another account."""
     is_own(account, found)
-    open_ = ledger_queries.movements(account.path)  # these statements are compiled now, not under the lock
+    open_ = ledger_queries.movements(account.path)  # compile these queries before taking the write lock
     ledger_queries.whole_orders(account.id, open_)
     made = []
     for n, one in enumerate(found):
         wrapped = people.vault().new_key()
-        day = b"" if one.lines else one.until.isoformat().encode()  # headings alone are the same every month
+        # empty statement files are identical every month
+        day = b"" if one.lines else one.until.isoformat().encode()
         digest = hashlib.sha256(hashlib.sha256(data).digest() + bytes([n % 256, n // 256]) + day).digest()
         lines = [
             _columns(wrapped, line, mark, number)
             for number, (line, mark) in enumerate(zip(one.lines, _marks(account, one), strict=True), 1)
         ]
-        own = _anew(account, one, digest) if len(found) == 1 else digest  # no balances are typed beside more
+        # balances are typed only for single statements
+        own = _anew(account, one, digest) if len(found) == 1 else digest
         made.append(Ready(one, own, wrapped, lines, own != digest))
     return made
 
 
 def _anew(account: PayingAccount, one: Statement, digest: bytes) -> bytes:
-    """The digest under which the file came last, while its balances are those of then; else the next one.
+    """Return the digest under which to import a file: its latest one, or a new one if the opening balance was
+    corrected.
 
-    A file that is now read to other lines corrects no balance: it is known.
+    A known file that now parses to different lines keeps its first digest, so it is rejected as a duplicate.
     """
     first = digest
     last: tuple[bytes, Money | None] = digest, None
@@ -91,12 +94,12 @@ def _anew(account: PayingAccount, one: Statement, digest: bytes) -> bytes:
 
 
 def known(account: PayingAccount, found: Sequence[Statement]) -> int:
-    """How many of the lines were brought in before."""
+    """Return how many of the statements' lines were already imported."""
     return len(queries.known_marks(account.id, [mark for one in found for mark in _marks(account, one)]))
 
 
 def _marks(account: PayingAccount, one: Statement) -> list[bytes]:
-    """Each line's keyed mark; of one that is kept under a former mark, that."""
+    """Return each line's keyed fingerprint, using a legacy fingerprint where the line is already stored under one."""
     index = people.vault().index
     own, *former = [
         [index(seals.LINE, mark) for mark in way] for way in (marks(one.lines), *former_marks(one))
@@ -114,9 +117,9 @@ def _marks(account: PayingAccount, one: Statement) -> list[bytes]:
 
 
 def account_of(accounts: Sequence[PayingAccount], found: Sequence[Statement], chosen: str) -> PayingAccount:
-    """Whose statements these are: as the file says; else as was chosen; else the account in use, which is the first.
+    """Return the account the statements belong to: the one named in the file, else the `chosen` id, else the first.
 
-    An account that was entered more than once keeps all its lines in one place: where they are, else with the oldest.
+    Among records with the same number, uses the one with the newest statement, or else the oldest.
     """
     numbers = {one.id: seals.details(one.wrapped, seals.OWN, one.sealed).number for one in accounts}
     said = next((one for one in accounts if str(one.id) == chosen), accounts[0])
@@ -127,7 +130,7 @@ def account_of(accounts: Sequence[PayingAccount], found: Sequence[Statement], ch
 
 
 def is_own(account: PayingAccount, found: Sequence[Statement]) -> None:
-    """Refused when a statement is of another account."""
+    """Raise `Refused` if any of the statements belongs to a different account."""
     own = seals.details(account.wrapped, seals.OWN, account.sealed)
     for one in found:
         theirs = seals.tail(one.account)
@@ -135,6 +138,7 @@ def is_own(account: PayingAccount, found: Sequence[Statement]) -> None:
 
 
 def _columns(wrapped: bytes, line: Line, mark: bytes, number: int) -> dict[str, Any]:
+    """Return a parsed line's `BankLine` column values, with its text encrypted and blind-indexed."""
     words = Words(line.name, line.number, line.text, line.serial)
     return {
         "number": number,

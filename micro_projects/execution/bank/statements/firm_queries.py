@@ -1,4 +1,4 @@
-"""Whether a line of the bank, or what it is taken for, is the money of certain firms."""
+"""Conflict-of-interest checks: whether a bank line or posting involves given contractors."""
 
 from __future__ import annotations
 
@@ -22,7 +22,9 @@ from micro_projects.extensions import db
 
 
 def is_named(firms: Collection[int], line: BankLine, path: str) -> bool:
-    """Whether a line names one of them that works in a place or below it, its account, or one of its payments."""
+    """Return whether a bank line refers, by name, account or payment, to one of the contractors `firms` in or below
+    an area.
+    """
     worked = working(starts_with(SubjectRow.path, path))
     here = select(worked.c.contractor_id).where(worked.c.contractor_id.in_(firms))
     query = select(Contractor.name, PayeeAccount.number_index).where(Contractor.id.in_(here))
@@ -32,6 +34,7 @@ def is_named(firms: Collection[int], line: BankLine, path: str) -> bool:
 
 
 def _names_payment(firms: Collection[int], line: BankLine) -> bool:
+    """Return whether the line cites or returns a payment to one of the contractors `firms`."""
     codes = line.codes.split()
     projects = select(SubjectRow.id).where(
         SubjectRow.kind == "project", SubjectRow.code.in_([code.rpartition("-")[0] for code in codes])
@@ -48,7 +51,7 @@ def _names_payment(firms: Collection[int], line: BankLine) -> bool:
 
 
 def paid_back(firms: Collection[int], posting_ids: Collection[int | None]) -> bool:
-    """Whether one of these postings says that one of them paid its advance back."""
+    """Return whether any of the postings records an advance repaid by one of the contractors `firms`."""
     replaced = exists().where(AdvanceOwed.contract_id == Contract.id, AdvanceOwed.returned_at == Posting.at)
     terminated = exists().where(
         Termination.project_id == Contract.project_id, Termination.reclaimed_at == Posting.at
@@ -57,7 +60,7 @@ def paid_back(firms: Collection[int], posting_ids: Collection[int | None]) -> bo
         select(Posting.id)
         .join(Contract, Contract.project_id == Posting.subject_id)
         .where(Posting.id.in_(posting_ids), Posting.act == "reclaim", Contract.contractor_id.in_(firms))
-        .where(Posting.voucher_id.is_(None))  # a contributor's share goes out to the contributor
+        .where(Posting.voucher_id.is_(None))  # a contributor's share is paid to the contributor
         .where(replaced | (Contract.ended_at.is_(None) & terminated))
     )
     return db.session.scalar(query.limit(1)) is not None

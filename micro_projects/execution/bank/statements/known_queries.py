@@ -1,4 +1,4 @@
-"""What of a bank's file was brought in before."""
+"""Queries that detect previously imported statements and lines."""
 
 from __future__ import annotations
 
@@ -13,25 +13,25 @@ from micro_projects.kernel.money import Money
 
 
 def statements(account_id: int, digests: Sequence[bytes]) -> dict[bytes, int]:
-    """The numbers of those statements that came from the same file."""
+    """Return digest -> statement number for those digests already imported for the account."""
     query = select(BankStatement.digest, BankStatement.number).where(BankStatement.account_id == account_id)
     return {row[0]: row[1] for row in db.session.execute(query.where(BankStatement.digest.in_(digests)))}
 
 
 def opening(account_id: int, digest: bytes) -> Money | None:
-    """With which balance a file was brought in; None when it was not."""
+    """Return the opening balance of the statement imported with this digest, or None."""
     query = select(BankStatement.opening).where(BankStatement.account_id == account_id)
     return db.session.scalar(query.where(BankStatement.digest == digest))
 
 
 def last_used(account_ids: Sequence[int]) -> int | None:
-    """Which of these accounts has the newest statement."""
+    """Return the id of the account, among these, with the most recently imported statement, or None."""
     query = select(BankStatement.account_id).where(BankStatement.account_id.in_(account_ids))
     return db.session.scalar(query.order_by(BankStatement.id.desc()).limit(1))
 
 
 def marks(account_id: int, since: date, until: date) -> set[bytes]:
-    """The lines of these days that are there; a line's day is part of its mark."""
+    """Return the fingerprints of the account's lines booked from `since` to `until` inclusive."""
     query = select(BankLine.mark).where(
         BankLine.account_id == account_id, BankLine.booked_on.between(since, until)
     )

@@ -1,4 +1,4 @@
-"""What the ledger says went through the bank account, to be laid beside the lines of its statements."""
+"""Queries for ledger postings that pass through the bank account, for matching with statement lines."""
 
 from __future__ import annotations
 
@@ -40,14 +40,14 @@ from micro_projects.web.formatting import ZONE
 
 
 class Outer(NamedTuple):
-    """A posting that the bank must show, and whether it has."""
+    """A posting that must appear on a bank statement; `shown` is whether it has been matched."""
 
     id: int
     cycle: str
     number: int
     act: str
     amount: Money
-    """Above zero: it came into the bank account."""
+    """Positive for money entering the bank account."""
     at: datetime
     subject_id: int
     subject: str
@@ -56,15 +56,16 @@ class Outer(NamedTuple):
     payment: int | None
     shown: bool
     refund_id: int | None
-    """The pledge's movement, when money goes back to whoever contributed it."""
+    """The pledge movement's id, for a refund to a contributor."""
     pledge_id: int | None
 
 
 @cache
 def at_bank() -> ColumnElement[Money]:
-    """Of a `Posting`: how much it moves at the bank. A repayment comes in whole, with the shares posted after it.
+    """Return the SQL expression for a `Posting`'s amount at the bank. A repaid advance arrives as one sum that
+    includes the contributors' shares posted after it.
 
-    Where an older version matched a line to the public part alone, that stands until it is undone.
+    A match that an older release made to the public share alone stands until it is undone.
     """
     share, next_ = aliased(Posting), aliased(Posting)
     match, line = aliased(BankMatch), aliased(BankLine)
@@ -94,9 +95,10 @@ def at_bank() -> ColumnElement[Money]:
 
 @cache
 def _outer() -> Select[*tuple[Any, ...]]:
-    """Postings that the bank shows, oldest first. What was struck never went through it.
+    """Build the base query for postings that pass through the bank, oldest first, excluding cancelled ones.
 
-    They have one side outside the account; a contributor's share of a repayment has both, and goes out as a refund.
+    They have one side outside the bank account. A contributor's share of a repayment has both, and goes out as a
+    refund.
     """
     debit, credit, cycle = aliased(LedgerAccount), aliased(LedgerAccount), aliased(SubjectRow)
     voucher = and_(PaymentRequest.id == Posting.voucher_id, Posting.act.in_((*PAID_OUT, "reverse")))
@@ -133,38 +135,45 @@ def _outer() -> Select[*tuple[Any, ...]]:
 
 
 def _outers(query: Executable, values: Mapping[str, Any]) -> list[Outer]:
+    """Execute a query based on `_outer` and return its rows with outgoing amounts negated."""
     rows: Iterable[Any] = db.session.execute(query, values)
     return [Outer._make((*row[:4], -row[4] if row[14] else row[4], *row[5:14])) for row in rows]
 
 
 def of_cycle(cycle_id: int) -> list[Outer]:
-    """All that a cycle's ledger sent to the bank or had from it: one statement."""
+    """Return all of a cycle's postings that pass through the bank account."""
     return _outers(*_of_cycle(cycle_id))
 
 
 @built_once
 def _of_cycle(cycle_id: int) -> Executable:
+    """Build the query for a cycle's postings that pass through the bank account."""
     return _outer().where(Posting.cycle_id == cycle_id)
 
 
 @built_once
 def _not_shown(path: str) -> Executable:
+    """Build the cached query for unmatched bank-side postings in and below an area."""
     return _open(path)
 
 
 @built_once
 def _reversals(path: str, amounts: Sequence[Money]) -> Executable:
+    """Build the query for unmatched payment reversals of these amounts in and below an area."""
     return _open(path).where(Posting.act == "reverse", Posting.amount.in_(amounts))
 
 
 def _open(path: str) -> Select[*tuple[Any, ...]]:
+    """Build the query for postings in and below an area that no bank line is matched to."""
     cycle = aliased(SubjectRow)
     cycles = select(cycle.id).where(cycle.place_id.in_(places.ids_below(path)), cycle.kind == "cycle")
     return _outer().where(Posting.cycle_id.in_(cycles), ~SHOWN)
 
 
 def movements(path: str) -> list[Movement]:
-    """What the ledgers of a place and below it say and the bank has not shown, with whom it concerns."""
+    """Return the ledger movements in and below an area that no statement shows yet, with their payees' blind
+    indexes.
+    """
     rows = _outers(*_not_shown(path))
     firms = names({row.subject_id for row in rows if row.refund_id is None})
     others = _contributors({row.pledge_id for row in rows if row.pledge_id is not None})
@@ -172,7 +181,7 @@ def movements(path: str) -> list[Movement]:
 
 
 def reversals(path: str, amounts: Collection[Money]) -> list[Movement]:
-    """Of the same only payments of these sums that were taken back."""
+    """Return the unmatched payment reversals of these amounts in and below an area."""
     rows = _outers(*_reversals(path, list(amounts))) if amounts else []
     return grouped(rows, names({row.subject_id for row in rows}), {})
 
@@ -181,7 +190,10 @@ Names = Mapping[int, frozenset[bytes]]
 
 
 def grouped(rows: Sequence[Outer], firms: Names, others: Names) -> list[Movement]:
-    """Postings of one act at one moment are one sum to the bank. Each refund and each repayment goes by itself."""
+    """Merge postings of one operation and moment into movements; each refund and repayment stays separate.
+
+    `firms` and `others` give payee blind indexes by project and by pledge.
+    """
     together: dict[tuple[Any, ...], list[Outer]] = {}
     for row in rows:
         voucher = row.id if row.act == "reclaim" else row.payment_id or row.refund_id
@@ -191,6 +203,7 @@ def grouped(rows: Sequence[Outer], firms: Names, others: Names) -> list[Movement
 
 
 def _movement(group: Sequence[Outer], firms: Names, others: Names) -> Movement:
+    """Build one `Movement` from postings that the bank books as a single amount."""
     first, code = group[0], ""
     known = firms.get(first.subject_id, frozenset())
     if first.payment:
@@ -212,7 +225,7 @@ def _movement(group: Sequence[Outer], firms: Names, others: Names) -> Movement:
 
 
 def _contributors(pledge_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
-    """The keyed names of contributors, as they wish to be called, and of their accounts."""
+    """Return the blind indexes of contributors' names and account numbers, by pledge id."""
     query = (
         select(Pledge.id, Pledge.name, PayeeAccount.number_index)
         .outerjoin(
@@ -224,12 +237,13 @@ def _contributors(pledge_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
 
 
 def names(project_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
-    """The keyed names and accounts of the firms that worked for each project."""
+    """Return the blind indexes of contractors' names and account numbers, by project id."""
     return _indexes(db.session.execute(*_names(list(project_ids))) if project_ids else ())
 
 
 @built_once
 def _names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
+    """Build the query for (project id, contractor name, account index) for these projects."""
     worked = working(SubjectRow.id.in_(project_ids))
     return (
         select(worked.c.project_id, Contractor.name, PayeeAccount.number_index)
@@ -243,6 +257,7 @@ def _names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
 
 
 def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
+    """Group (owner id, name, account index) rows into a set of blind indexes per owner."""
     known: dict[int, set[bytes]] = {}
     for whose, name, number in rows:
         known.setdefault(whose, set()).update({seals.name_index(name), *([number] if number else [])})
@@ -250,12 +265,11 @@ def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
 
 
 def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = False) -> list[Movement]:
-    """Orders none of whose payments the bank has shown: it may book them as one sum, with what came back of that.
+    """Return the lump sums that the bank may have booked for the account's orders whose payments are all unmatched.
 
-    What finance called not paid may be missing from that sum, or have gone out with it and come back: all of it, or
-    what it called so from some time on.
-    `sure`: without orders of which nothing was paid. Their sum may come back whole, as no payment's return.
-    And with all that was called not paid or none of it: a sum between the two may be of other payments.
+    Payments reported unpaid may be missing from the sum or may have gone out and come back, so each variant is
+    listed. `sure` keeps only variants safe for automatic matching: all or none of the unpaid payments, and no
+    entirely unpaid order.
     """
     paid = {
         (m.payment_id, m.refund_id): m for m in open_ if (m.payment_id or m.refund_id) and m.amount < Money(0)
@@ -281,6 +295,9 @@ def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = Fal
 
 @built_once
 def _whole_orders(account_id: int) -> Select[str, int, int | None, int | None, datetime | None, bool]:
+    """Build the query for the items of an account's sent orders, with when each was dropped and whether it went
+    out.
+    """
     ordered = (OrderedPayment.payment_id, OrderedPayment.refund_id, OrderedPayment.dropped_at)
     this = aliased(PayingAccount)
     accounts = select(PayingAccount.id).join(this, this.place_id == PayingAccount.place_id)

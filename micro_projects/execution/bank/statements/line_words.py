@@ -1,4 +1,4 @@
-"""How a line of the bank is told: what it is, or what it may be."""
+"""Display text for bank lines and their possible matches."""
 
 from __future__ import annotations
 
@@ -28,19 +28,19 @@ from micro_projects.tables.rows import Fault
 from micro_projects.web.formatting import day
 
 ACTS = ACT_WORDS | {"open": ACCOUNTS["grant"], "refund": N_("退回出资")}
-"""What moved money into or out of the bank account, as people read it."""
+"""Labels for the ledger operations that move money through the bank."""
 
 
 @dataclass(frozen=True, slots=True)
 class Told:
-    """A line as a page shows it."""
+    """A bank line prepared for display."""
 
     statement: int
     number: int
     on: date
     amount: Money
     words: str
-    """The bank's words and whom it names; empty for those who may not read them."""
+    """The counterparty and memo; empty for users who may not read them."""
     state: str
     tone: str
     what: str
@@ -52,21 +52,21 @@ class Told:
 
 
 def fault(one: Fault) -> str:
-    """A bad line of a file: where and why."""
+    """Return the translated message for an invalid row of a statement file."""
     facts: dict[str, Any] = dict(one.facts)
     why = _(one.why)
     return str(_("第%(line)d行：%(why)s", line=one.line, why=why % facts if facts else why))
 
 
 def choice(one: Movement, line: Shown) -> str:
-    """What a line may be, to choose from; with a warning where the bank names somebody else than the firm."""
+    """Return the label for a candidate ledger movement, with a warning if the line's counterparty is not the payee."""
     said = movement(one)
     other = bool(one.code) and not one.parts and line.names and not line.names & one.names
     return said + str(_("。注意：对方户名和账号都不是收款人的")) if other else said
 
 
 def came_back(one: RefundOut) -> str:
-    """Money for a contributor that the bank may have returned with this line."""
+    """Return the label for the option that a line is this refund, returned by the bank."""
     day_ = day(one.line.booked_on)
     return str(
         _("%(day)s退给%(name)s的出资，被银行退回（%(code)s）", day=day_, name=one.pledge.name, code=one.code)
@@ -74,17 +74,17 @@ def came_back(one: RefundOut) -> str:
 
 
 def earlier_attempt(out: BankLine) -> str:
-    """A payment that went out with this line, and that finance called not paid."""
+    """Return the label for the option that a line returns the earlier attempt `out`, which was reported unpaid."""
     return str(_("%(day)s付出的那一次被银行退回，已经登记为“银行没有付”", day=day(out.booked_on)))
 
 
 def return_of(code: str, out: BankLine) -> str:
-    """Such a payment, for a receipt that does not say whose return it is."""
+    """Return the label for the option that an unidentified incoming line returns the payment or order `code`."""
     return str(_("%(day)s付出的款（%(code)s）被银行退回", day=day(out.booked_on), code=code))
 
 
 def movement(one: Movement) -> str:
-    """What the ledger says moved."""
+    """Return a translated description of a ledger movement or lump-sum order."""
     if one.parts:
         return str(_("付款单%(code)s，共%(count)d笔", code=one.code, count=len(one.parts)))
     act = _(ACTS[one.act])
@@ -94,7 +94,10 @@ def movement(one: Movement) -> str:
 
 
 def told(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Told]:
-    """Each line with what it is; undecided ones with whether the ledger has anything like it."""
+    """Prepare bank lines for display with their reconciliation status.
+
+    Counterparty, memo and notes are included only if `clear`.
+    """
     matches = statement_queries.matches([row.line.id for row in rows])
     waiting = [row for row in rows if row.line.id not in matches]
     open_ = ledger_queries.movements(path) if waiting else []
@@ -119,7 +122,10 @@ def told(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Told]:
 
 
 def _write_notes(matched: list[Matched], review: BankReview | None, names: Mapping[int, str]) -> list[str]:
+    """Return a line's notes: who explained it and why, and who confirmed or rejected the explanation."""
+
     def cite(author: int, reason: str) -> str:
+        """Format a reason with its author's name."""
         return str(_("%(name)s写的依据：%(reason)s", name=names.get(author, ""), reason=reason))
 
     reviewer = names.get(review.decided_by or 0, "") if review else ""
@@ -143,7 +149,10 @@ def read_text(row: BankRow) -> str:
 
 
 def _returned(code: str, number: int, *, is_out: bool) -> tuple[str, str]:
-    """What to do about a payment that came back, and where."""
+    """Return (instruction, URL) for a returned payment.
+
+    The URL is empty if it cannot be reversed because it may have been paid again.
+    """
     if is_out:
         words = _(
             "%(code)s第%(n)d号请款退回过；重新列单的那一次可能已经付出，现在不能冲回", code=code, n=number
@@ -156,6 +165,7 @@ def _returned(code: str, number: int, *, is_out: bool) -> tuple[str, str]:
 def _told(
     row: BankRow, matched: list[Matched], open_: list[Movement], back: dict[int, tuple[str, str]], clear: bool
 ) -> Told:
+    """Build the display row for one bank line, decrypting its text only if `clear`."""
     line = row.line
     state, tone, what, url = _decided(matched) if matched else _waiting(row, open_, back)
     words = read_text(row) if clear else ""
@@ -165,6 +175,7 @@ def _told(
 
 
 def _decided(matched: list[Matched]) -> tuple[str, str, str, str]:
+    """Return (status label, colour tone, description, URL) for a matched or explained line."""
     first = matched[0]
     if first.match.ground:
         state = _("照规则说明") if first.match.rule_id else _("已说明")
@@ -180,6 +191,7 @@ def _decided(matched: list[Matched]) -> tuple[str, str, str, str]:
 def _waiting(
     row: BankRow, open_: list[Movement], back: dict[int, tuple[str, str]]
 ) -> tuple[str, str, str, str]:
+    """Return (status label, colour tone, hint, URL) for an unreconciled line."""
     line = row.line
     if line.returned_id in back:
         return _("款项退回"), "action", *back[line.returned_id]

@@ -1,4 +1,6 @@
-"""Which line of the bank is which posting: the program says where it is sure, finance says the rest with a reason."""
+"""Commands that match bank lines to ledger postings: automatically where unambiguous, otherwise by hand with a
+reason.
+"""
 
 from __future__ import annotations
 
@@ -33,17 +35,17 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 CAME_BACK = "back:"
-"""Before the code of a refund, for whoever says that a line is that refund on its way back."""
+"""The choice prefix, followed by a refund code, for a line that returns that refund."""
 EARLIER_ATTEMPT = "earlier"
-"""For whoever says that a line is the return of a payment which they called not paid."""
+"""The choice for a line that returns a payment reported unpaid."""
 RETURN_OF = "return:"
-"""Before the code of such a payment, where the bank's line does not say that it is its return; or of a whole order."""
+"""The choice prefix, followed by a payment or order code, for a return that the bank did not identify."""
 
 
 def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) -> int:
-    """Match every undecided line of the place's accounts that can be only one thing; how many.
+    """Match the area's unambiguous bank lines, apply its saved rules, and return how many lines were reconciled.
 
-    What somebody undid with a reason stays undone.
+    Matches that a person has undone are not made again.
     """
     permit(by, "bank.match", place.id, place.path)
     accounts = [one.id for one in queries.accounts(place.id)]
@@ -63,13 +65,15 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
 
 
 def open_movements(account: PayingAccount) -> list[Movement]:
-    """What a line of the account may be: single movements, and orders that the bank booked as one sum."""
+    """Return the unmatched ledger movements and lump-sum orders to which a line of the account could be matched."""
     single = ledger_queries.movements(account.path)
-    those = queries.accounts(account.place_id) if account.closed_at else [account]  # it may be entered again
+    # a closed account may have been registered again
+    those = queries.accounts(account.place_id) if account.closed_at else [account]
     return single + [order for one in those for order in ledger_queries.whole_orders(one.id, single)]
 
 
 def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: datetime) -> None:
+    """Store (line id, movement) matches and notify the payees. A non-empty `reason` marks them as manual."""
     said = {"by_id": by.id, "by_hand": bool(reason), "reason": reason, "at": now}
     rows = [
         {"line_id": line, "posting_id": posting, **said} for line, one in lines for posting in one.postings
@@ -91,7 +95,9 @@ def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: d
 
 
 def _confirmed_before(payment_id: int) -> int | None:
-    """Who speaks for a firm that confirmed the payment before its line came in: that was another attempt."""
+    """Return the contractor representative's id if receipt was confirmed before this payment's line was imported,
+    otherwise None. Such a confirmation refers to another attempt.
+    """
     way = payment_queries.way(payment_id)
     if way is None or way.is_reversed or way.came_back_on or not (way.received_at and way.imported_at):
         return None
@@ -99,12 +105,14 @@ def _confirmed_before(payment_id: int) -> int | None:
 
 
 def _tell(movement: Movement, payee: int, words: str, now: datetime) -> None:
+    """Send the contractor the notification `words` about a payment that the bank has made."""
     code, _, number = movement.code.rpartition("-P")
     sentence = build_message(words, title=movement.title, number=int(number), amount=-movement.amount)
     inbox.send_notification([payee], sentence, f"/projects/{code}/payments/{number}", now)
 
 
 def _tell_back(movement: Movement, now: datetime) -> None:
+    """Notify the staff member who agreed the pledge that the bank has paid its refund."""
     pledge = queries.pledge_of(movement.refund_id)
     code, _, _ = movement.code.rpartition("-R")
     sentence = build_message(
@@ -116,9 +124,11 @@ def _tell_back(movement: Movement, now: datetime) -> None:
 def settle(
     by: Actor, place: Place, account: PayingAccount, line: BankLine, choice: str, reason: str, now: datetime
 ) -> None:
-    """Finance says what a line is: a movement of the ledger by its key, or why the ledger has nothing of it.
+    """Reconcile a bank line by hand. `choice` is a ledger movement's key, a kind of return, or a key of
+    `rules.GROUNDS`.
 
-    Above the limit, the latter takes effect only when a second person confirms it.
+    Above the monthly limit, an explanation takes effect only when a second person confirms it. Raises `Refused` if
+    the line is already reconciled, the amounts differ or the actor has a conflict of interest.
     """
     permit(by, "bank.settle", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
@@ -153,7 +163,10 @@ def settle(
 def _out_and_back(
     by: Actor, matches: Sequence[BankMatch], out: BankLine, back: BankLine, reason: str, now: datetime
 ) -> None:
-    """Together two lines paid nothing: the posting waits for another. An order's one sum stays what else it paid."""
+    """Record that line `back` returns line `out`, undoing `matches` so that their postings await a new payment.
+
+    A lump-sum line keeps its other matches.
+    """
     for match in matches:
         match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
         match.sent_back = out.amount != -back.amount
@@ -163,15 +176,15 @@ def _out_and_back(
 
 
 def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, now: datetime) -> None:
-    """What went back to a contributor came back from the bank: both lines are this, and it can be ordered anew."""
+    """Record that `line` returns the refund `code`, release the refund for a new order and send a notification."""
     back = {one.code: one for one in back_queries.refunds_out(place.path, line.amount)}
     one = require_found(back.get(code), refusals.NOT_EQUAL)
     _out_and_back(by, [one.match], one.line, line, reason, now)
     if one.ordered is not None:
         order = db.session.get_one(PaymentOrder, one.ordered.order_id)
         if not back_queries.went_by(order, one):
-            return  # it was ordered anew already, and may be on its way
-        if order.state == "made":  # nobody said so, but the bank had it
+            return  # already ordered again and possibly in transit
+        if order.state == "made":  # the bank evidently received it
             journal.apply_transition(order, rules.ORDER, "send", by=by, at=now)
         one.ordered.dropped_at, one.ordered.unpaid = now, reason
         db.session.flush()
@@ -179,12 +192,13 @@ def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, 
 
 
 def _tell_came_back(pledge: Pledge, project: str, title: str, amount: Money, now: datetime) -> None:
+    """Notify the staff member who agreed the pledge that the bank returned its refund."""
     words = build_message(notifications.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
     inbox.send_notification([pledge.agreed_by], words, f"/projects/{project}/sources", now)
 
 
 def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: datetime) -> None:
-    """A line was taken for the wrong thing: it waits for a decision again."""
+    """Undo a bank line's match or explanation, and those tied to it, so that it is unreconciled again."""
     permit(by, "bank.undo_match", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     matched = require_found(statement_queries.matches([line.id]).get(line.id), refusals.NO_SUCH)

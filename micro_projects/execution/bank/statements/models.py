@@ -1,4 +1,4 @@
-"""What the bank says: its statements and lines, and which posting of the ledger each line is."""
+"""Database models for bank statements, their lines, and matches to ledger postings."""
 
 from datetime import date, datetime
 
@@ -13,7 +13,7 @@ from micro_projects.kernel.money import Money
 
 
 class BankStatement(Base):
-    """One imported statement (对账单). Its lines are written first; then it is closed, when they add up."""
+    """An imported bank statement (对账单). It is marked complete after its lines are inserted and add up."""
 
     __tablename__ = "bank_statement"
     __table_args__ = (
@@ -26,25 +26,25 @@ class BankStatement(Base):
     account_id: Mapped[int] = mapped_column(ForeignKey("paying_account.id"))
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     number: Mapped[int]
-    """Counted within the place."""
+    """The sequence number within the area."""
     since: Mapped[date]
     until: Mapped[date]
     opening: Mapped[Money]
     closing: Mapped[Money]
     repeated: Mapped[Money]
-    """The sum of its lines that an earlier statement had brought already."""
+    """The sum of its lines that earlier statements already contained."""
     digest: Mapped[bytes]
-    """SHA-256 of its file and its place in there: the same file is known again."""
+    """SHA-256 of the file and the statement's position in it, for detecting duplicates."""
     wrapped: Mapped[bytes]
-    """The key under which the words of its lines are sealed."""
+    """The wrapped key that encrypts its lines' text."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     whole: Mapped[bool] = mapped_column(default=False)
-    """Set last: from then on it has all its lines."""
+    """Set last, once all lines are inserted."""
 
 
 class BankLine(Base):
-    """One line (流水), as the bank gave it: never changed."""
+    """An immutable bank statement line (流水)."""
 
     __tablename__ = "bank_line"
     __table_args__ = (
@@ -59,24 +59,24 @@ class BankLine(Base):
     statement_id: Mapped[int] = mapped_column(ForeignKey("bank_statement.id"))
     account_id: Mapped[int] = mapped_column(ForeignKey("paying_account.id"))
     number: Mapped[int]
-    """Counted within the statement."""
+    """The sequence number within the statement."""
     mark: Mapped[bytes]
-    """The same for the same line in whatever file: a keyed hash."""
+    """A keyed fingerprint that identifies the line across files."""
     booked_on: Mapped[date]
     amount: Mapped[Money]
-    """Above zero came in, below zero went out."""
+    """Positive for incoming money, negative for outgoing."""
     sealed: Mapped[bytes]
-    """Who was paid or paid, and the bank's words; may name private persons."""
+    """The encrypted counterparty and memo, which may name individuals."""
     codes: Mapped[str]
-    """The payments and orders those words name, separated by spaces."""
+    """The payment, refund and order codes in the memo, separated by spaces."""
     name_index: Mapped[bytes | None]
     number_index: Mapped[bytes | None]
     returned_id: Mapped[int | None] = mapped_column(ForeignKey("payment_request.id"))
-    """The payment that the bank sent back with it (退汇)."""
+    """The payment that this line returns (退汇)."""
 
 
 class BankRule(Base):
-    """What lines like one that finance explained are from now on, without being asked again; until it is ended."""
+    """A saved rule that automatically explains similar bank lines until it is deactivated."""
 
     __tablename__ = "bank_rule"
     __table_args__ = (
@@ -89,12 +89,12 @@ class BankRule(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     number: Mapped[int]
-    """Counted within the place."""
+    """The sequence number within the area."""
     ground: Mapped[str]
     """A key of `rules.GROUNDS`."""
     wrapped: Mapped[bytes]
     sealed: Mapped[bytes]
-    """Whom a line must name and what it must say; may name private persons."""
+    """The encrypted counterparty and memo pattern, which may name individuals."""
     reason: Mapped[str]
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
@@ -103,7 +103,7 @@ class BankRule(Base):
 
 
 class BankMatch(Base):
-    """A line is this posting (核对), found by the program or said by finance; or it is none, for a reason."""
+    """A reconciliation result (核对): a bank line's ledger posting, or the reason it has none."""
 
     __tablename__ = "bank_match"
     __table_args__ = (
@@ -126,14 +126,14 @@ class BankMatch(Base):
     line_id: Mapped[int] = mapped_column(ForeignKey("bank_line.id"))
     posting_id: Mapped[int | None] = mapped_column(ForeignKey("posting.id"))
     ground: Mapped[str] = mapped_column(default="")
-    """A key of `rules.GROUNDS`, where the ledger has nothing of it."""
+    """A key of `rules.GROUNDS` if there is no posting."""
     sent_back: Mapped[bool] = mapped_column(default=False, server_default=false())
-    """A refund, or a payment called not paid, went out with one line and came back with another: both have this.
+    """Set on both lines when a refund, or a payment reported unpaid, went out and was returned.
 
-    Where it went out with others in one sum, the match of its posting has it, undone at that moment; the others stand.
+    If it went out within a lump sum, the flag is on its own (undone) match and the other matches stand.
     """
     rule_id: Mapped[int | None] = mapped_column(ForeignKey("bank_rule.id"), default=None)
-    """The remembered rule that explained it."""
+    """The saved rule that explained the line."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     by_hand: Mapped[bool]
     reason: Mapped[str] = mapped_column(default="")
@@ -145,7 +145,7 @@ class BankMatch(Base):
 
     @property
     def said(self) -> str:
-        """A key of `rules.SAID_GROUNDS`; empty for a posting."""
+        """The explanation as a key of `rules.SAID_GROUNDS`; empty if matched to a posting."""
         return SENT_BACK if self.sent_back else self.ground
 
 
@@ -230,8 +230,8 @@ _INSIDE = (
     "FROM bank_match m JOIN posting q ON q.id = m.posting_id "
     "WHERE m.line_id = NEW.line_id AND m.undone_at IS NULL) <= ABS(l.amount))"
 )
-# A line is never more than its own sum, in its own direction, of money that left or entered the bank in its own places.
-# A repayment comes in whole with its first posting; each contributor's share of it goes out with its own.
+# A line's matches must have its direction, belong to its account's area and not exceed its amount. A
+# repayment arrives in full on its first posting; each contributor's share goes out on its own.
 add_check_trigger(
     "bank_match_equal",
     "bank_match",

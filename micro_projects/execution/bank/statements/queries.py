@@ -1,4 +1,4 @@
-"""Reading statements, their lines, and what each was matched to."""
+"""Queries for bank statements, their lines and their matches."""
 
 from __future__ import annotations
 
@@ -39,7 +39,9 @@ from micro_projects.kernel.refusal import require_found
 
 
 def payees(payment_ids: Collection[int]) -> dict[int, int]:
-    """Who speaks now for the firm of each of these payments, unless it came back, was reversed or is confirmed."""
+    """Return payment id -> contractor representative's id, omitting returned, reversed and already confirmed
+    payments.
+    """
     earlier = exists().where(
         BankMatch.line_id == BankLine.id, BankMatch.sent_back, BankMatch.undone_at.is_(None)
     )
@@ -54,7 +56,7 @@ def payees(payment_ids: Collection[int]) -> dict[int, int]:
 
 
 def known_marks(account_id: int, marks: Sequence[bytes]) -> set[bytes]:
-    """Which of these lines are there already, one statement for each 500."""
+    """Return those of the line fingerprints that the account already has, querying 500 at a time."""
     found_: set[bytes] = set()
     for start in range(0, len(marks), 500):
         query = select(BankLine.mark).where(
@@ -65,7 +67,7 @@ def known_marks(account_id: int, marks: Sequence[bytes]) -> set[bytes]:
 
 
 def statements(place_id: int, before: int = 0, limit: int = 31) -> Sequence[BankStatement]:
-    """A place's statements, newest first."""
+    """Return a page of an area's statements, newest first, starting below statement number `before`."""
     query = select(BankStatement).where(BankStatement.place_id == place_id)
     if before:
         query = query.where(BankStatement.number < before)
@@ -73,13 +75,13 @@ def statements(place_id: int, before: int = 0, limit: int = 31) -> Sequence[Bank
 
 
 def statement(place_id: int, number: int) -> BankStatement:
-    """One statement; refused (404) when there is none."""
+    """Return an area's statement by number. Raises `Refused` (404) if there is none."""
     query = select(BankStatement).where(BankStatement.place_id == place_id, BankStatement.number == number)
     return require_found(db.session.scalar(query), NO_SUCH)
 
 
 class BankRow(NamedTuple):
-    """A line with the key its words are sealed under, and the number of its statement."""
+    """A bank line with its statement's wrapped key and number."""
 
     line: BankLine
     wrapped: bytes
@@ -88,18 +90,19 @@ class BankRow(NamedTuple):
 
 @cache
 def _lines() -> Select[*tuple[Any, ...]]:
+    """Build the base query for bank lines, with the columns of `BankRow`."""
     return select(BankLine, BankStatement.wrapped, BankStatement.number).join(
         BankStatement, BankStatement.id == BankLine.statement_id
     )
 
 
 def unmatched() -> Any:
-    """The condition that nobody has said what a line is."""
+    """Return the SQL condition that a `BankLine` has no active match or explanation."""
     return ~exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
 
 
 def undecided(account_id: int, after: int = 0, limit: int | None = None) -> Sequence[BankRow]:
-    """Lines of an account that wait for a decision, oldest first."""
+    """Return an account's unreconciled lines with ids above `after`, oldest first."""
     return undecided_of([account_id], after, limit)
 
 
@@ -110,7 +113,10 @@ def undecided_of(
     of: Collection[Money] | None = None,
     only: Sequence[ColumnElement[bool]] = (),
 ) -> Sequence[BankRow]:
-    """The same of several accounts; with `of`, those of these amounts only. `only`: what else holds of each."""
+    """Return the accounts' unreconciled lines with ids above `after`, oldest first.
+
+    `of` restricts the amounts; `only` adds filters.
+    """
     query = _lines().where(BankLine.account_id.in_(accounts), unmatched(), BankLine.id > after, *only)
     if of is not None:
         query = query.where(BankLine.amount.in_(of))
@@ -118,7 +124,7 @@ def undecided_of(
 
 
 def told_apart(accounts: Collection[int]) -> set[tuple[int, int]]:
-    """Lines and the postings that somebody said they are not."""
+    """Return the (line id, posting id) pairs whose match was undone."""
     query = (
         select(BankMatch.line_id, BankMatch.posting_id)
         .join(BankLine, BankLine.id == BankMatch.line_id)
@@ -132,7 +138,7 @@ def told_apart(accounts: Collection[int]) -> set[tuple[int, int]]:
 
 
 def matched_before(lines: Collection[int]) -> set[int | None]:
-    """The postings that these lines were taken for once, unless a line was since said to have come back."""
+    """Return the ids of postings formerly matched to these lines, ignoring lines involved in a return."""
     other = aliased(BankMatch)
     query = select(BankMatch.posting_id).where(
         BankMatch.line_id.in_(lines),
@@ -143,25 +149,26 @@ def matched_before(lines: Collection[int]) -> set[int | None]:
 
 
 def lines_of(statement_id: int, after: int = 0, limit: int = 31) -> Sequence[BankRow]:
-    """A statement's lines in its order."""
+    """Return a page of a statement's lines, starting after line number `after`."""
     query = _lines().where(BankLine.statement_id == statement_id, BankLine.number > after)
     return [BankRow(*row) for row in db.session.execute(query.order_by(BankLine.number).limit(limit))]
 
 
 def line(place_id: int, statement_: int, number: int) -> BankRow:
-    """One line; refused (404) when there is none."""
+    """Return a bank line by area, statement number and line number. Raises `Refused` (404) if there is none."""
     return BankRow(*require_found(db.session.execute(*_line(place_id, statement_, number)).first(), NO_SUCH))
 
 
 @built_once
 def _line(place_id: int, statement_: int, number: int) -> Executable:
+    """Build the query for one bank line by area, statement number and line number."""
     return _lines().where(
         BankStatement.place_id == place_id, BankStatement.number == statement_, BankLine.number == number
     )
 
 
 def compared(row: BankLine) -> Shown:
-    """A line as the rules compare it."""
+    """Convert a stored bank line to the form that the matching rules use."""
     return Shown(
         row.id,
         row.amount,
@@ -173,7 +180,7 @@ def compared(row: BankLine) -> Shown:
 
 
 class Matched(NamedTuple):
-    """What a line was matched to."""
+    """An active match with details of its posting."""
 
     match: BankMatch
     act: str | None
@@ -181,11 +188,11 @@ class Matched(NamedTuple):
     title: str | None
     payment: int | None
     is_refund: bool | None
-    """Whether it went back to a contributor."""
+    """Whether the posting is a refund to a contributor."""
 
 
 def matches(line_ids: Sequence[int]) -> dict[int, list[Matched]]:
-    """What each line is, one statement; nothing for those undecided."""
+    """Return the active matches by line id, omitting unreconciled lines."""
     made: dict[int, list[Matched]] = {}
     for row in db.session.execute(*_matches(line_ids)) if line_ids else ():
         made.setdefault(row[0].line_id, []).append(Matched(*row))
@@ -194,6 +201,7 @@ def matches(line_ids: Sequence[int]) -> dict[int, list[Matched]]:
 
 @built_once
 def _matches(line_ids: Sequence[int]) -> Executable:
+    """Build the query for these lines' active matches, with the columns of `Matched`."""
     voucher = and_(PaymentRequest.id == Posting.voucher_id, Posting.act.in_((*PAID_OUT, "reverse")))
     debit = aliased(LedgerAccount)
     what = (SubjectRow.code, Project.title, PaymentRequest.number, debit.kind == "contributed")
@@ -210,7 +218,7 @@ def _matches(line_ids: Sequence[int]) -> Executable:
 
 
 def payment_codes(ids: Sequence[int]) -> dict[int, tuple[str, int]]:
-    """Each payment's project and number, one statement."""
+    """Return payment id -> (project code, payment number)."""
     query = (
         select(PaymentRequest.id, SubjectRow.code, PaymentRequest.number)
         .join(SubjectRow, SubjectRow.id == PaymentRequest.project_id)

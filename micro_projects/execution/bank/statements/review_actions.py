@@ -53,7 +53,7 @@ def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], n
 def reject_explanations(
     by: Actor, place: Place, review_ids: Collection[int], reason: str, now: datetime
 ) -> None:
-    """Send these lines back to finance."""
+    """Reject these pending explanations with a reason, returning their lines to finance."""
     reviews = [one.review for one in _load_for_review(by, place, review_ids, now)]
     require(reason.strip(), refusals.REJECTION_NEEDS_REASON)
     for review in reviews:
@@ -65,6 +65,11 @@ def reject_explanations(
 
 
 def _load_for_review(by: Actor, place: Place, review_ids: Collection[int], now: datetime) -> list[Pending]:
+    """Return the pending explanations with these ids.
+
+    Raises `Refused` if the actor may not review them, wrote one or has a conflict of interest, or if one is no
+    longer pending.
+    """
     permit(by, "bank.review", place.id, place.path)
     require(review_ids, refusals.NO_LINES_TO_REVIEW)
     pending = review_queries.list_pending(place.id, BankReview.id.in_(review_ids))

@@ -20,16 +20,17 @@ from micro_projects.kernel.money import Money
 
 
 def get_limit() -> Money:
-    """The most that one person may explain alone, per place and month."""
+    """Return the amount that one person may explain without review, per area and month."""
     return Money.yuan(current_app.extensions["settings"].bank_review_above)
 
 
 def is_pending() -> ColumnElement[bool]:
-    """The condition that a line's explanation waits for a second person."""
+    """Return the SQL condition that a line's explanation awaits a second person's review."""
     return exists().where(BankReview.line_id == BankLine.id, BankReview.decided_at.is_(None))
 
 
 def _has_explanation(*conditions: ColumnElement[bool]) -> ColumnElement[bool]:
+    """Return the SQL condition that a line has an active explanation, other than a return, that meets `conditions`."""
     # A payment and its return by the bank cancel out, so they are not counted.
     return exists().where(
         BankMatch.line_id == BankLine.id,
@@ -41,16 +42,17 @@ def _has_explanation(*conditions: ColumnElement[bool]) -> ColumnElement[bool]:
 
 
 def is_explained() -> ColumnElement[bool]:
-    """The condition that a line is explained as not project money, or would be once confirmed."""
+    """Return the SQL condition that a line is explained as not project money, or would be once confirmed."""
     return or_(_has_explanation(), is_pending())
 
 
 def is_confirmed() -> ColumnElement[bool]:
-    """The condition that a second person confirmed the explanation a line has now."""
+    """Return the SQL condition that a second person confirmed the line's current explanation."""
     return _has_explanation(BankMatch.id.in_(select(BankReview.match_id)))
 
 
 def _select_rows(place_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the base query for an area's bank lines, with the columns of `BankRow`."""
     return (
         select(BankLine, BankStatement.wrapped, BankStatement.number)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
@@ -59,7 +61,9 @@ def _select_rows(place_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def find_months_to_review(place_id: int, lines: Sequence[BankLine]) -> set[date]:
-    """The months that explaining `lines` takes above the limit, counting all accounts the place has had."""
+    """Return the months in which explaining `lines` would exceed the review limit, counting all the area's
+    accounts.
+    """
     new = [(line.booked_on, line.amount) for line in lines]
     days = [day for day, _ in new]
     earlier = (
@@ -76,7 +80,9 @@ def find_months_to_review(place_id: int, lines: Sequence[BankLine]) -> set[date]
 
 
 def list_explained(place_id: int, month: date | None, after: int, limit: int) -> list[BankRow]:
-    """A place's explained lines, pending ones included, in the order of import."""
+    """Return a page of an area's explained lines, including pending ones, in import order, optionally for one
+    month.
+    """
     query = _select_rows(place_id).where(is_explained(), BankLine.id > after)
     if month is not None:
         query = query.where(BankLine.booked_on >= month, BankLine.booked_on < rules.next_month(month))
@@ -84,7 +90,7 @@ def list_explained(place_id: int, month: date | None, after: int, limit: int) ->
 
 
 def list_lines(place_id: int, line_ids: Collection[int]) -> list[BankRow]:
-    """Those of these lines that belong to the place."""
+    """Return those of the bank lines that belong to the area."""
     query = _select_rows(place_id).where(BankLine.id.in_(line_ids)).order_by(BankLine.id)
     return [BankRow(*row) for row in db.session.execute(query)]
 
@@ -97,7 +103,7 @@ class Pending(NamedTuple):
 
 
 def list_pending(place_id: int, *conditions: ColumnElement[bool]) -> list[Pending]:
-    """The oldest pending explanations of a place, as many as are reviewed at once."""
+    """Return an area's oldest explanations awaiting review, up to `rules.MOST_TOGETHER`."""
     query = (
         _select_rows(place_id)
         .add_columns(BankReview)
@@ -110,7 +116,7 @@ def list_pending(place_id: int, *conditions: ColumnElement[bool]) -> list[Pendin
 
 
 def find_latest_reviews(line_ids: Collection[int]) -> dict[int, BankReview]:
-    """The newest review of each line that has one."""
+    """Return the newest review of each line that has one, by line id."""
     query = select(BankReview).where(BankReview.line_id.in_(line_ids)).order_by(BankReview.id)
     return {review.line_id: review for review in db.session.scalars(query)} if line_ids else {}
 
@@ -125,7 +131,10 @@ class ToReview(NamedTuple):
 
 
 def count_pending(by: Actor) -> list[ToReview]:
-    """Pending explanations for a task list. The district office is asked only about the district's own account."""
+    """Count the explanations awaiting review in each of the actor's areas.
+
+    District staff review only the district's own account.
+    """
     theirs = in_or_below(Place.path, by.paths("finance", "officer")) | Place.path.in_(by.paths("district"))
     query = (
         select(Place.name, Place.code, func.count(), func.count().filter(BankReview.by_id != by.id))

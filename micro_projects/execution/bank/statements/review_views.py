@@ -31,10 +31,11 @@ from micro_projects.web.transactions import begin_write
 @bp.route("/c/<place>/bank/reviews", methods=["GET", "POST"])
 @allow("bank.review")
 def review_explanations(place: str) -> Any:
-    """Confirm or reject what somebody else said about bank lines."""
+    """Show or process the form for confirming or rejecting other people's explanations of bank lines."""
     here, form = get_permitted_place(place, "bank.review"), ReviewExplanations()
 
     def decide(now: datetime) -> None:
+        """Confirm or reject the selected explanations, according to the button clicked."""
         if "reject" in request.form:
             review_actions.reject_explanations(
                 get_actor(), here, _read_ids("reviews"), form.reason.data or "", now
@@ -43,6 +44,7 @@ def review_explanations(place: str) -> Any:
             review_actions.confirm_explanations(get_actor(), here, _read_ids("reviews"), now)
 
     def render(refused: Refused | None) -> str:
+        """Render the review form, listing explanations written by other people, with any error."""
         pending = review_queries.list_pending(here.id, BankReview.by_id != get_actor().id)
         names = people.names([one.review.by_id for one in pending])
         form.reviews.choices = [
@@ -64,11 +66,13 @@ def review_explanations(place: str) -> Any:
 
 
 def _read_ids(field: str) -> list[int]:
+    """Return the valid integer ids submitted in a form field, up to `rules.MOST_TOGETHER`."""
     ids = request.form.getlist(field, type=int)[: rules.MOST_TOGETHER]
     return [one for one in ids if 0 < one < 2**31]
 
 
 def _describe(one: Pending, author: str) -> str:
+    """Return the checkbox label for a pending explanation: the bank line, its author and the reason."""
     line = one.row.line
     facts = {
         "day": day(line.booked_on),
@@ -95,7 +99,7 @@ def _describe(one: Pending, author: str) -> str:
 @bp.get("/c/<place>/bank/explained")
 @allow("bank.look")
 def explained_lines(place: str) -> Any:
-    """Lines explained as not project money; with ``month``, those of one month."""
+    """List the bank lines explained as not project money, optionally filtered by ``month``."""
     here, month = get_permitted_place(place, "bank.look"), request.args.get("month", type=_parse_month)
     rows = page(review_queries.list_explained(here.id, month, after_id(), SIZE + 1), lambda row: row.line.id)
     may_settle = may(get_actor(), "bank.settle", here.id, here.path)
@@ -110,6 +114,7 @@ def explained_lines(place: str) -> Any:
 
 
 def _parse_month(text: str) -> date:
+    """Parse ``YYYY-MM`` into the month's first day. Raises `ValueError` if it is invalid."""
     month = date.fromisoformat(f"{text}-01")
     if month.year == date.max.year:
         raise ValueError(text)

@@ -1,4 +1,4 @@
-"""A bank's statement (对账单) as read, whatever its format: its lines, and whether they add up. Pure."""
+"""Format-independent types and pure checks for parsed bank statements (对账单)."""
 
 from __future__ import annotations
 
@@ -24,26 +24,26 @@ NOT_BALANCED = Refusal(
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """One line (流水): above zero came in, below zero went out."""
+    """A parsed statement line (流水). Positive amounts are incoming."""
 
     line: int
-    """Where it stands in the file."""
+    """The row number in the file."""
     on: date
     amount: Money
     balance: Money | None = None
-    """What the account held after it, where the file says so."""
+    """The running balance after this line, if the file gives it."""
     name: str = ""
     number: str = ""
     text: str = ""
     serial: str = ""
-    """The bank's own number of it."""
+    """The bank's transaction number."""
     sent_back: bool = False
-    """Whether the bank says that money it had sent came back."""
+    """Whether the bank marks it as a returned payment."""
 
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """All lines of an account between two balances, oldest first."""
+    """A parsed statement: an account's lines, oldest first, between two balances."""
 
     lines: tuple[Line, ...]
     opening: Money
@@ -51,25 +51,25 @@ class Statement:
     since: date
     until: date
     account: str = ""
-    """The account's number as the file gives it; stars may hide a part."""
+    """The account number as written in the file, possibly masked with asterisks."""
     either_side: bool = False
-    """Whether its columns of the other side are such as were not always read: see `former_marks`."""
+    """Whether it has combined payee/payer columns, which older releases did not read (see `former_marks`)."""
 
 
 @dataclass(frozen=True, slots=True)
 class Read:
-    """What a file holds. With a fault in it nothing of it is used."""
+    """The result of parsing a file. If there are faults, nothing is imported."""
 
     statements: tuple[Statement, ...] = ()
     faults: tuple[Fault, ...] = ()
     notes: tuple[Note, ...] = ()
-    """What a person should know, such as lines left out."""
+    """Warnings for the user, such as skipped rows."""
     unread: Sequence[str] = ()
-    """Headings that nobody knows, with something written below them."""
+    """Unrecognised headings of columns that contain data."""
 
 
 def add_up(statement: Statement) -> None:
-    """Refuse a statement whose lines do not lead from its opening balance to its closing one."""
+    """Raise `Refused` (422) unless the opening balance plus all lines equals the closing balance."""
     total = Money.sum(line.amount for line in statement.lines)
     require(
         statement.opening + total == statement.closing,
@@ -81,7 +81,9 @@ def add_up(statement: Statement) -> None:
 
 
 def is_of(given: str, number: str) -> bool:
-    """Whether an account as a file writes it, perhaps with stars, is the one of this number."""
+    """Return whether the account number `given` in a file, which may be masked or empty, is consistent with
+    `number`.
+    """
     shown = re.split(r"[*xX•]+", digits(given))
     if len(shown) == 1:
         return shown[0] in ("", number)
@@ -89,9 +91,10 @@ def is_of(given: str, number: str) -> bool:
 
 
 def marks(lines: Sequence[Line]) -> list[str]:
-    """What tells each line from every other of the account, the same in every file that holds it.
+    """Return a fingerprint for each line that is the same in every file containing it.
 
-    The bank's number where there is one; else all that is known. Equal ones are counted in their order.
+    Uses date, amount and the bank's serial number or, without one, all other fields. Identical lines are numbered
+    in order.
     """
     seen: dict[str, int] = {}
     found = []
@@ -113,7 +116,9 @@ def marks(lines: Sequence[Line]) -> list[str]:
 
 
 def former_marks(of: Statement) -> list[list[str]]:
-    """Other marks that its lines may be kept under: without the other side, a part of it, or the own account as it."""
+    """Return alternative fingerprint lists under which older releases may have stored these lines, having missed or
+    misread the counterparty.
+    """
     if not of.either_side or all(line.serial for line in of.lines):
         return []
     nameless = [replace(line, name="") for line in of.lines]
@@ -123,7 +128,7 @@ def former_marks(of: Statement) -> list[list[str]]:
 
 @dataclass(frozen=True, slots=True)
 class Covered:
-    """The stretch one imported statement covers."""
+    """The date range and balances of one imported statement."""
 
     since: date
     until: date
@@ -132,15 +137,17 @@ class Covered:
 
 
 def digest_after(digest: bytes) -> bytes:
-    """Under which a file is kept that is brought again with other balances: then the earlier counts no more."""
+    """Return the digest for a re-import of a file with corrected balances, which supersedes the import under
+    `digest`.
+    """
     return hashlib.sha256(digest).digest()
 
 
 def gap_after(statements: Sequence[Covered], since: date = date.min) -> date | None:
-    """The day after which lines are missing: the next statement begins with more or less than was left.
+    """Return the first day after which lines are missing, because no next statement opens with a closing balance;
+    or None.
 
-    Several may end or begin on one day; it is enough that one goes on from another.
-    What can only be missing before `since` does not count.
+    Gaps that end before `since` are ignored.
     """
     opened: dict[date, set[Money]] = {}
     closed: dict[date, set[Money]] = {}

@@ -1,4 +1,4 @@
-"""The bank's statements: uploaded, looked through line by line, and what the program could not tell decided."""
+"""Views for uploading and browsing bank statements and reconciling their lines."""
 
 from __future__ import annotations
 
@@ -43,21 +43,18 @@ from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.transactions import begin_write
 
 MOST_FAULTS = 100
-"""How many bad lines a page shows; the file is refused whole either way."""
+"""The maximum number of invalid rows listed. Any invalid row rejects the whole file."""
 
 
 def _accounts(place: Place) -> Sequence[PayingAccount]:
-    """All that the place ever paid from, the one in use first."""
+    """Return the area's paying accounts, newest first. Raises `Refused` if it has none."""
     return require_found(queries.accounts(place.id) or None, refusals.NO_PAYING_ACCOUNT)
 
 
 @bp.route("/c/<place>/bank/statements/new", methods=["GET", "POST"])
 @allow("bank.import_statement")
 def new_statement(place: str) -> Any:
-    """Bring in a statement: every bad line named, or all of it kept and matched.
-
-    The page asks to look first (`look`): what was understood is shown, and a second press takes it over.
-    """
+    """Show the upload form; on POST, list invalid rows, preview the statement (`look`), or import and match it."""
     here, form = get_permitted_place(place, "bank.import_statement"), Upload()
     accounts = _accounts(here)
     account = accounts[0]
@@ -99,7 +96,7 @@ def new_statement(place: str) -> Any:
 @bp.get("/c/<place>/bank/statements/sample.csv")
 @allow("bank.import_statement")
 def statement_sample(place: str) -> Response:
-    """An empty table with the usual headings."""
+    """Send a blank CSV statement template."""
     get_permitted_place(place, "bank.import_statement")
     answer = Response("\ufeff" + SAMPLE, mimetype="text/csv")
     save_as(answer, "statement.csv")
@@ -109,6 +106,7 @@ def statement_sample(place: str) -> Response:
 def _look(
     place: Place, account: PayingAccount, form: Upload, read: Read, token: str, asked: ColumnQuestions | None
 ) -> str:
+    """Render the preview of a parsed statement: first lines, totals and how many lines were already imported."""
     lines = [line for one in read.statements for line in one.lines]
     return render_template(
         "execution/bank/statements/look.html",
@@ -129,7 +127,7 @@ def _look(
 
 
 def _balances(form: Upload) -> list[tuple[str, str]]:
-    """What was typed beside the file, sent along with it."""
+    """Return the typed balances and chosen account as (field name, value) pairs for resubmission."""
     typed = [(one.name, one.data.plain()) for one in (form.opening, form.closing) if one.data is not None]
     return [*typed, (form.account.name, form.account.data)] if form.account.data else typed
 
@@ -142,6 +140,7 @@ def _upload_page(
     asked: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
+    """Render the statement upload page with any row errors and column-mapping questions."""
     return render_template(
         "execution/bank/statements/new_statement.html",
         place=place,
@@ -158,7 +157,7 @@ def _upload_page(
 @bp.get("/c/<place>/bank/statements/<int:number>")
 @allow("bank.look")
 def statement(place: str, number: int) -> Any:
-    """One statement: each line, and what it is."""
+    """Show a page of a statement's lines with their reconciliation status."""
     here = get_permitted_place(place, "bank.look")
     one = statement_queries.statement(here.id, number)
     rows = page(statement_queries.lines_of(one.id, after_id(), SIZE + 1), lambda row: row.line.number)
@@ -173,6 +172,7 @@ def statement(place: str, number: int) -> Any:
 
 
 def _told(place: Place, rows: Sequence[statement_queries.BankRow]) -> list[line_words.Told]:
+    """Prepare bank lines for display, decrypting their text only if the current user may reconcile them."""
     clear = may(get_actor(), "bank.settle", place.id, place.path)
     return line_words.told(place.path, rows, clear=clear)
 
@@ -180,7 +180,7 @@ def _told(place: Place, rows: Sequence[statement_queries.BankRow]) -> list[line_
 @bp.get("/c/<place>/bank/lines")
 @allow("bank.look")
 def undecided(place: str) -> Any:
-    """Lines that wait for somebody to say what they are."""
+    """List the area's unreconciled bank lines."""
     here = get_permitted_place(place, "bank.look")
     accounts = [one.id for one in _accounts(here)]
     rows = page(statement_queries.undecided_of(accounts, after_id(), SIZE + 1), lambda row: row.line.id)
@@ -197,7 +197,7 @@ def undecided(place: str) -> Any:
 @bp.post("/c/<place>/bank/match")
 @allow("bank.match")
 def match(place: str) -> Any:
-    """Look once more: the ledger may know by now what it did not."""
+    """Run automatic matching again and redirect to the unreconciled lines."""
     here = get_permitted_place(place, "bank.match")
     with begin_write() as at:
         matched = match_actions.match_lines(get_actor(), here, _accounts(here)[0], at)
@@ -207,7 +207,7 @@ def match(place: str) -> Any:
 @bp.route("/c/<place>/bank/statements/<int:number>/<int:line>", methods=["GET", "POST"])
 @allow("bank.settle")
 def settle(place: str, number: int, line: int) -> Any:
-    """Say what one line is."""
+    """Show or process the form for matching or explaining one bank line."""
     here, form = get_permitted_place(place, "bank.settle"), Settle()
     row = statement_queries.line(here.id, number, line)
     account = next(one for one in _accounts(here) if one.id == row.line.account_id)
@@ -242,19 +242,21 @@ def settle(place: str, number: int, line: int) -> Any:
 
 
 def _taken_for(line_id: int) -> int:
+    """Return the id of the line's newest active match, or 0, for use as an optimistic-locking version."""
     return max((one.match.id for one in statement_queries.matches([line_id]).get(line_id, ())), default=0)
 
 
 @bp.route("/c/<place>/bank/statements/<int:number>/<int:line>/undo", methods=["GET", "POST"])
 @allow("bank.undo_match")
 def undo_match(place: str, number: int, line: int) -> Any:
-    """It was taken for the wrong thing."""
+    """Show or process the form for undoing a bank line's match or explanation."""
     here, form = get_permitted_place(place, "bank.undo_match"), Reason()
     row = statement_queries.line(here.id, number, line)
     back = url_for("bank.statement", place=place, number=number)
     record_version(_taken_for(row.line.id))
 
     def do(at: datetime) -> None:
+        """Undo the match, unless it has changed since the form was shown."""
         if matched := _taken_for(row.line.id):
             require_unchanged(matched)
         match_actions.undo_match(get_actor(), here, row.line, form.reason.data or "", at)

@@ -1,4 +1,4 @@
-"""Reading ISO 20022 camt.053, the statement that banks give to programs, in the versions .02 to .08. Pure.
+"""Pure parser for ISO 20022 camt.053 bank statements, versions .02 to .08.
 
 https://www.iso20022.org/iso-20022-message-definitions (BankToCustomerStatement)
 """
@@ -59,7 +59,10 @@ class _Wrong(Exception):  # noqa: N818 - becomes a line of the answer
 
 
 def read(data: bytes) -> Read:
-    """The statements in a file, oldest first."""
+    """Parse a camt.053 file into statements, oldest first, or into faults.
+
+    Raises `Refused` if it is too large, not camt.053 or unbalanced.
+    """
     require(len(data) <= LARGEST, TOO_BIG, most=LARGEST // 1024 // 1024)
     entries = len(_ENTRY.findall(data.replace(b"\0", b"")))
     require(entries <= MOST, TOO_MANY_ROWS, rows=entries, most=MOST)
@@ -90,12 +93,16 @@ def read(data: bytes) -> Read:
 
 
 def _statement(of: Element, lines: list[Line]) -> Statement:
+    """Build a `Statement` from a ``Stmt`` element and its parsed lines.
+
+    Raises `_Wrong` if a balance is missing or invalid.
+    """
     opening, closing = _balances(list(of.all("Bal")))
     if opening is None or closing is None:
         raise _Wrong(of, NO_BALANCE if opening is closing else NO_OPENING if opening is None else NO_CLOSING)
     days = [line.on for line in lines]
     ends = _day(closing, "Dt/Dt", "Dt/DtTm")
-    unsaid = re.match(r"$|[01]\d{3}-", of.said("FrToDt/FrDtTm"))  # before 2000: a placeholder
+    unsaid = re.match(r"$|[01]\d{3}-", of.said("FrToDt/FrDtTm"))  # dates before 2000 are placeholders
     since = ends if unsaid else _day(of, "FrToDt/FrDtTm")
     return Statement(
         tuple(sorted(lines, key=lambda line: line.on)),
@@ -108,7 +115,7 @@ def _statement(of: Element, lines: list[Line]) -> Statement:
 
 
 def _balances(given: list[Element]) -> tuple[Element | None, Element | None]:
-    """The first and the last; some banks call either of them interim."""
+    """Return the (opening, closing) balance elements, falling back to interim balances; None where missing."""
     by_kind = {balance.said("Tp/CdOrPrtry/Cd"): balance for balance in reversed(given)}
     interim = [balance for balance in given if balance.said("Tp/CdOrPrtry/Cd") == "ITBD"]
     opening = by_kind.get("OPBD", by_kind.get("PRCD"))
@@ -119,7 +126,9 @@ def _balances(given: list[Element]) -> tuple[Element | None, Element | None]:
 
 
 def _amount(of: Element, default: Element | None = None) -> Money:
-    """Above zero in, below zero out; refused unless it is CNY and whole fen."""
+    """Return an element's signed amount (positive is incoming), taking the direction from `default` if it has none.
+    Raises `_Wrong` unless it is CNY in whole fen.
+    """
     said = next(iter([*of.all("Amt"), *of.all("AmtDtls/TxAmt/Amt")]), None)
     if said is None:
         raise _Wrong(of, BAD_AMOUNT)
@@ -137,18 +146,19 @@ def _amount(of: Element, default: Element | None = None) -> Money:
 
 
 def _day(of: Element, *paths: str) -> date:
+    """Parse the first date found at one of `paths`. Raises `_Wrong` if it is missing, invalid or a placeholder."""
     typed = of.said(*paths)
     try:
         day = date.fromisoformat(typed[:10])
     except ValueError as wrong:
         raise _Wrong(of, BAD_DATE, typed) from wrong
-    if not 2000 <= day.year < 2200:  # what programs write for no day at all
+    if not 2000 <= day.year < 2200:  # a placeholder for "no date"
         raise _Wrong(of, BAD_DATE, typed)
     return day
 
 
 def _lines(entry: Element) -> Iterator[Line]:
-    """A booked entry as one line; as several where the bank booked several payments as one and says each amount."""
+    """Yield the lines of a booked ``Ntry``: one per transaction if a batch itemises its amounts, otherwise one."""
     if entry.said("Sts/Cd", "Sts") != "BOOK":
         return
     on, whole = _day(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm"), _amount(entry)
@@ -163,6 +173,7 @@ def _lines(entry: Element) -> Iterator[Line]:
 
 
 def _line(entry: Element, detail: Element | None, on: date, amount: Money) -> Line:
+    """Build a `Line` with counterparty, memo and serial number from an entry and its optional transaction details."""
     of = detail or entry
     other = "Cdtr" if amount < Money(0) else "Dbtr"
     words = [

@@ -1,6 +1,6 @@
-"""Reading XML that a stranger may have made: no document type, so no entity, no other file, no other address. Pure.
+"""A minimal Expat-based parser for untrusted XML.
 
-Expat of the standard library does the reading; what could blow up or reach out is refused before it begins.
+Document type declarations are rejected, which rules out entity expansion and external references.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from xml.parsers import expat
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 DEEPEST, MOST = 40, 2_000_000
-"""How far elements may be nested, and how many there may be."""
+"""The maximum nesting depth and number of elements."""
 NOT_XML = Refusal(
     "not_xml",
     N_("这个 XML 文件第%(line)d行读不出来，没有导入。"),
@@ -33,7 +33,7 @@ NOT_PLAIN = Refusal(
 
 @dataclass(slots=True)
 class Element:
-    """One element, its name without a namespace."""
+    """An XML element; `name` has no namespace."""
 
     name: str
     line: int
@@ -43,11 +43,11 @@ class Element:
 
     @property
     def text(self) -> str:
-        """What is written in it."""
+        """The element's own text, stripped."""
         return "".join(self.texts).strip()
 
     def all(self, path: str) -> Iterator[Element]:
-        """Every element at a path of names below this one."""
+        """Yield every descendant at the slash-separated `path`."""
         first, _, rest = path.partition("/")
         for part in self.parts:
             if part.name == first:
@@ -57,12 +57,15 @@ class Element:
                     yield part
 
     def said(self, *paths: str) -> str:
-        """The first text that stands at one of these paths; empty when none does."""
+        """Return the first non-empty text at one of the paths, or an empty string."""
         return next((one.text for path in paths for one in self.all(path) if one.text), "")
 
 
 def parse(data: bytes) -> tuple[str, Element]:
-    """The root's namespace and the root; refused when it is no XML, or more than plain XML."""
+    """Parse XML and return (root namespace, root element).
+
+    Raises `Refused` if it is malformed, too large, too deep or has a DOCTYPE.
+    """
     require(data.count(b"</") + data.count(b"/>") <= MOST, TOO_MUCH)
     data, encoding = _decoded(data)
     reader = expat.ParserCreate(encoding, namespace_separator=" ")
@@ -80,7 +83,7 @@ def parse(data: bytes) -> tuple[str, Element]:
 
 
 def _decoded(data: bytes) -> tuple[bytes, str | None]:
-    """Expat knows no Chinese code page: a file that declares one comes as UTF-8."""
+    """Return (data, encoding override), transcoding GB-encoded XML to UTF-8 because Expat cannot read it."""
     declared = re.match(rb"""<\?xml[^>]{0,80}encoding=["'](gb[\w\-]+)["']""", data, re.IGNORECASE)
     if not declared:
         return data, None
@@ -91,7 +94,7 @@ def _decoded(data: bytes) -> tuple[bytes, str | None]:
 
 
 class _Tree:
-    """Builds the elements as they are read."""
+    """Expat handlers that build the `Element` tree."""
 
     def __init__(self, reader: expat.XMLParserType) -> None:
         self.reader = reader
@@ -101,9 +104,11 @@ class _Tree:
         self.count = 0
 
     def refuse(self, *_declared: object) -> None:
+        """Reject a DOCTYPE declaration by raising `Refused`."""
         raise Refused(NOT_PLAIN)
 
     def start(self, name: str, attributes: dict[str, str]) -> None:
+        """Open a new element. Raises `Refused` if the depth or element limit is exceeded."""
         self.count += 1
         namespace, _, local = name.rpartition(" ")
         element = Element(local, self.reader.CurrentLineNumber, attributes)
@@ -116,7 +121,9 @@ class _Tree:
         self.open.append(element)
 
     def end(self, _name: str) -> None:
+        """Close the current element."""
         self.open.pop()
 
     def say(self, text: str) -> None:
+        """Append character data to the current element."""
         self.open[-1].texts.append(text)

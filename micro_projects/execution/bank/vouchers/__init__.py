@@ -1,1 +1,4 @@
-"""Vouchers (记账凭证): what was paid in a stretch of time, as the treasury's books take it."""
+"""Accounting vouchers (记账凭证) and the invoice register, exported for the treasury's books.
+
+Start with `rules.py`.
+"""

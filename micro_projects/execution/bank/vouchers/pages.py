@@ -1,4 +1,4 @@
-"""What lists of finance have in common: a stretch of days, and a file that a spreadsheet reads."""
+"""Helpers for finance's period lists: the date range and spreadsheet downloads."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ FILES = {
     "csv": (as_csv, "text/csv; charset=gb18030"),
 }
 MOST = 50
-"""How many lines a page shows; its file has all."""
+"""The maximum number of rows on a page. Downloads contain all rows."""
 
 
 def span() -> tuple[date, date]:
-    """The first and last day that were asked for; else this month."""
+    """Return the (first, last) day from the ``since`` and ``until`` query arguments, defaulting to this month."""
     start, end = months.of(now())
     usual = start.astimezone(ZONE).date(), end.astimezone(ZONE).date() - timedelta(days=1)
     try:
@@ -36,12 +36,12 @@ def span() -> tuple[date, date]:
 
 
 def instants(since: date, until: date) -> tuple[datetime, datetime]:
-    """The same days, half-open."""
+    """Convert an inclusive range of days to a half-open range of local midnights."""
     return midnight(since, ZONE), midnight(until, ZONE) + timedelta(days=1)
 
 
 def sent(form: str, name: str, headings: Sequence[str], rows: Iterable[Sequence[Cell]]) -> Response:
-    """A table as a file, in one of `FILES`."""
+    """Return a table as an uncached download in format `form`, a key of `FILES`."""
     write, media = FILES[form]
     response = Response(write(headings, rows), mimetype=media)
     save_as(response, f"{name}.{form}")

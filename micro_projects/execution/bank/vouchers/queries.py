@@ -1,4 +1,4 @@
-"""What was paid in a stretch of time, as the ledger has it."""
+"""Queries for the ledger's payments in a period."""
 
 from __future__ import annotations
 
@@ -30,10 +30,12 @@ from micro_projects.web.formatting import ZONE
 
 
 def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
-    """Payments, reversals and advances paid back, of a place and below it, as they were posted: four statements."""
+    """Return the payments, reversals and repaid advances posted in [`since`, `until`) in and below an area, oldest
+    first.
+    """
     found: list[Any] = [*db.session.execute(*_posted(path, since, until))]
     found += db.session.execute(*_paid_back(path, since, until))
-    for at, *row in db.session.execute(*_struck(path)):  # as it was booked, and its counter-entry
+    for at, *row in db.session.execute(*_struck(path)):  # both the original entry and its counter-entry
         both = [(row[0], "reclaim", at, *row[3:-2], -row[-2], 0), row]
         found += [one for one in both if since <= one[2] < until]
     found.sort(key=lambda row: row[2])
@@ -43,9 +45,11 @@ def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
 
 @built_once
 def _posted(path: str, since: datetime, until: datetime) -> Executable:
+    """Build the query for payments and reversals posted in a period, with the net amounts paid and retained."""
     debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
 
     def into(kind: str) -> Any:
+        """Return the SQL sum of the net amount posted into ledger accounts of this kind."""
         moved = case((debit.kind == kind, Posting.amount), (credit.kind == kind, -Posting.amount), else_=0)
         return func.sum(moved)
 
@@ -72,7 +76,10 @@ def _posted(path: str, since: datetime, until: datetime) -> Executable:
 
 @built_once
 def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
-    """In the same columns; each under the last advance of its contract, whose codes it has."""
+    """Build the query for advances repaid in a period, with `_posted`'s columns.
+
+    Each uses its contract's last advance for budget codes.
+    """
     other = get_alias(PaymentRequest, "other")
     last = select(func.max(other.id)).where(
         other.contract_id == Contract.id, other.kind == "advance", other.state == "released"
@@ -97,7 +104,9 @@ def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
 
 @built_once
 def _struck(path: str) -> Executable:
-    """When each repayment was recorded that was struck since; then its counter-entry in the same columns."""
+    """Build the query for cancelled repayments: the original posting time, then the counter-entry in `_posted`'s
+    columns.
+    """
     other = get_alias(PaymentRequest, "other")
     last = select(func.max(other.id)).where(
         other.contract_id == Contract.id, other.kind == "advance", other.released_at <= Posting.at
@@ -120,6 +129,7 @@ def _struck(path: str) -> Executable:
 
 
 def _paid(row: Any, codes: Any) -> Paid:
+    """Convert a query row to `Paid`, attaching the payment's budget codes or else the cycle's."""
     request, act, at, cycle_id, project, title, firm, firm_code, out, kept = row
     own = codes.get(request.id) or codes.get(None, {})
     words = {"reverse": "冲回", "reclaim": "收回", "strike": "冲销误记的收回"}.get(act, "付")  # zh only
@@ -141,4 +151,5 @@ def _paid(row: Any, codes: Any) -> Paid:
 
 
 def _money(value: Any) -> Money:
+    """Return an SQL result as `Money`, treating a plain number as fen."""
     return value if isinstance(value, Money) else Money(int(value))

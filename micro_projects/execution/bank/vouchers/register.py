@@ -1,4 +1,4 @@
-"""The register of invoices (发票登记簿) as a table."""
+"""The invoice register (发票登记簿) as a table."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ HEADINGS = (*_INVOICE.split(), *_CLAIM.split())
 
 
 def registered(one: Registered, state: str) -> list[Cell]:
-    """The cells of an invoice below `HEADINGS`; what nobody filled in stays empty."""
+    """Return an invoice's table row in `HEADINGS` order, leaving unknown values blank."""
     request, invoice = one.request, one.invoice
     how = "" if invoice is None else "电子发票" if invoice.is_read else "人工填写"  # zh only
     return [

@@ -1,7 +1,7 @@
-"""A payment in double entry, as offices keep their books since 2019 (政府会计制度): pure.
+"""Pure double-entry vouchers under the 2019 government accounting system (政府会计制度).
 
-Each payment is booked twice: in the accounts proper (财务会计), which know what is owed, and in those of the budget
-(预算会计), which know only what was spent. Debit and credit are equal in each.
+Each payment is booked twice: in the accrual accounts (财务会计) and in the cash-based budget accounts (预算会计).
+Debits equal credits in each.
 """
 
 from __future__ import annotations
@@ -24,28 +24,28 @@ HEADINGS = (*_BOOKED.split(), *_CLASSED.split())
 
 @dataclass(frozen=True, slots=True)
 class Paid:
-    """A payment as the ledger moved it; below zero where it was reversed, or an advance was paid back."""
+    """A payment as posted in the ledger; negative for a reversal or repaid advance."""
 
     code: str
-    """``FT-LH-2026-003-P2``, as the bank's order has it."""
+    """The bank reference, such as ``FT-LH-2026-003-P2``."""
     url: tuple[str, int]
-    """Its project and number."""
+    """The project code and payment number."""
     on: date
     text: str
     firm: str
     firm_code: str
     invoice: str
     paid: Money
-    """What left the bank."""
+    """The amount that left the bank."""
     kept: Money
-    """What went into the retention; below zero where it was paid out of it."""
+    """The amount withheld as retention; negative when retention is paid out."""
     from_kept: bool
-    """Whether it is the retention that was paid out."""
+    """Whether this pays out retention."""
     codes: Codes | None
     cycle_id: int
-    """Whose money it was."""
+    """The cycle whose budget paid."""
     is_payment: bool = True
-    """Else a reversal, an advance paid back, or the counter-entry of that."""
+    """False for a reversal, a repaid advance or its counter-entry."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,11 +57,14 @@ class Line:
     debit: Money = ZERO
     credit: Money = ZERO
     is_spent: bool = False
-    """Whether the budget's classes belong to it."""
+    """Whether the line carries the budget classification codes."""
 
 
 def lines(one: Paid) -> list[Line]:
-    """Its lines; a reversal has the same ones with a minus (红字)."""
+    """Return a payment's debit and credit lines in both sets of accounts.
+
+    A reversal has the same lines, negated (红字).
+    """
     if one.from_kept:
         owed = Line(ACCOUNTS, KEPT, debit=-one.kept)
         booked = [owed, Line(ACCOUNTS, BANK, credit=one.paid)]
@@ -74,7 +77,7 @@ def lines(one: Paid) -> list[Line]:
 
 
 def rows(payments: Sequence[Paid]) -> Iterator[list[Cell]]:
-    """The cells below `HEADINGS`; a side without a sum stays empty."""
+    """Yield one table row per voucher line, in `HEADINGS` order, leaving zero amounts blank."""
     for number, one in enumerate(payments, 1):
         for line in lines(one):
             codes = one.codes if line.is_spent and one.codes else Codes("", "", "")

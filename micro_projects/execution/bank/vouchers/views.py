@@ -1,4 +1,4 @@
-"""What finance hands to the treasury's system: payments in double entry with their codes; and the invoices."""
+"""Views that list and export accounting vouchers and the invoice register."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from micro_projects.web.context import get_actor
 @bp.get("/c/<place>/bank/vouchers")
 @allow("bank.voucher")
 def vouchers(place: str) -> Any:
-    """The payments of a period with their codes, and the grants they are paid from."""
+    """Show a period's payments with their budget codes, and the grants that fund them."""
     here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
     payments = queries.paid(here.path, *instants(since, until))
     return render_template(
@@ -46,7 +46,7 @@ def vouchers(place: str) -> Any:
 @bp.get("/c/<place>/bank/vouchers.<any(xlsx, csv):form>")
 @allow("bank.voucher")
 def voucher_file(place: str, form: str) -> Response:
-    """The same as a file; refused while a payment has no codes."""
+    """Send a period's vouchers as XLSX or CSV. Raises `Refused` if a payment has no budget codes."""
     here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
     payments = queries.paid(here.path, *instants(since, until))
     without = [one for one in payments if one.codes is None]
@@ -58,7 +58,7 @@ def voucher_file(place: str, form: str) -> Response:
 @bp.get("/c/<place>/bank/invoices")
 @allow("bank.voucher")
 def invoice_register(place: str) -> Any:
-    """Every invoice that was handed in."""
+    """Show the invoices submitted in a period."""
     here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
     found = invoices.register(here.path, *instants(since, until))
     standing = [one.request.amount for one in found if one.request.state not in VOID_PAYMENTS]
@@ -78,7 +78,7 @@ def invoice_register(place: str) -> Any:
 @bp.get("/c/<place>/bank/invoices.<any(xlsx, csv):form>")
 @allow("bank.voucher")
 def invoice_file(place: str, form: str) -> Response:
-    """The register as a file."""
+    """Send a period's invoice register as XLSX or CSV."""
     here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
     found = invoices.register(here.path, *instants(since, until))
     rows = (register.registered(one, _(PAYMENT_STATES[one.request.state])) for one in found)
