@@ -30,9 +30,11 @@ def round_group() -> None:
 @round_group.command("import")
 @click.argument("path", metavar="FILE", type=click.Path(dir_okay=False, path_type=Path))
 @click.option(
-    "--community", required=True, metavar="PLACE", help="Whose round it is: the community's name or code."
+    "--community", required=True, metavar="PLACE", help="Name or code of the community to import into."
 )
-@click.option("--by", "login", default="admin", show_default=True, help="The account that brings it in.")
+@click.option(
+    "--by", "login", default="admin", show_default=True, help="Login of the account that imports it."
+)
 @click.pass_context
 @with_appcontext
 def import_command(ctx: click.Context, path: Path, community: str, login: str) -> None:

@@ -72,7 +72,7 @@ class Sought:
 
 
 def names(location: str, grid: str) -> bool:
-    """Return whether a location text mentions the grid, respecting number boundaries (网格12 is not 网格1)."""  # zh only
+    """Return whether a location mentions the grid, as a whole number (网格12 is not 网格1)."""  # zh only
     return grid in location and re.search(_APART + re.escape(grid) + _APART, location) is not None
 
 

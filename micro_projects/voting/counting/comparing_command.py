@@ -46,9 +46,9 @@ def outcomes_of(
 
 @click.command("simulate")
 @click.argument("path", metavar="FILE", type=click.Path(dir_okay=False, path_type=Path))
-@click.option("--least", multiple=True, help="a threshold for greedy_threshold; may be given several times")
-@click.option("--budget", help="instead of the file's own")
-@click.option("--json", "as_text", is_flag=True, help="the comparison as JSON")
+@click.option("--least", multiple=True, help="Minimum score for greedy_threshold; may be repeated.")
+@click.option("--budget", help="Use this budget instead of the file's.")
+@click.option("--json", "as_text", is_flag=True, help="Print the comparison as JSON.")
 @click.pass_context
 def simulate_command(
     ctx: click.Context, path: Path, least: tuple[str, ...], budget: str | None, as_text: bool

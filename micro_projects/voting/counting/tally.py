@@ -28,12 +28,12 @@ UNREADABLE, REFUSED = 2, 1
 
 @click.command("tally")
 @click.argument("path", metavar="FILE", type=click.Path(dir_okay=False, path_type=Path))
-@click.option("--rule", help=f"{', '.join(RULES)}; without it, the rule and threshold the file names")
+@click.option("--rule", help=f"Counting rule: {', '.join(RULES)}. Default: the file's rule and threshold.")
 @click.option(
-    "--ties", type=click.Choice(FILE_TIES), help="who comes first among equals; default: as the file tells"
+    "--ties", type=click.Choice(FILE_TIES), help="Tie-breaking rule. Default: the file's, if it names one."
 )
-@click.option("--budget", help="instead of the file's own")
-@click.option("--json", "as_text", is_flag=True, help="the result as JSON")
+@click.option("--budget", help="Use this budget instead of the file's.")
+@click.option("--json", "as_text", is_flag=True, help="Print the result as JSON.")
 @click.pass_context
 def tally_command(
     ctx: click.Context, path: Path, rule: str | None, ties: str | None, budget: str | None, as_text: bool
