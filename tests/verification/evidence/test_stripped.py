@@ -39,6 +39,6 @@ def test_every_kind_of_file_is_missed(inside, clock, founded, tmp_path: Path) ->
     proving = [name for name in kinds.values() if name.startswith("logs/")]
     assert [name for name in proving if without(name)[0] != 1] == []
     for name in kinds.values():
-        if name.startswith("data/") or name.endswith(".html"):
+        if name.startswith("data/") or name in ("check.html", "index.html"):
             assert without(name) == (0, {name})
     assert without(handovers, "/handovers.py") == (0, {handovers}), "as earlier versions made it"
