@@ -111,11 +111,13 @@ def _mark_root(round_: Round) -> bytes:
 
 
 def _counted(table: Any) -> Counter[int]:
+    """Count the rows of `table` per round id."""
     query = select(table.round_id, func.count()).group_by(table.round_id)
     return Counter({row[0]: row[1] for row in db.session.execute(query)})
 
 
 def _rounds() -> list[tuple[Round, str]]:
+    """Return every round with its code."""
     query = select(Round, SubjectRow.code).join(SubjectRow, SubjectRow.id == Round.id).order_by(Round.id)
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
@@ -151,6 +153,7 @@ def recount() -> Iterator[Finding]:
 
 
 def _published() -> dict[int, list[Any]]:
+    """Return the facts of each round's "round.counted" public log entries, by round id."""
     found: dict[int, list[Any]] = {}
     for round_id, _at, facts in _said("round.counted"):
         if facts is not None:
@@ -234,6 +237,7 @@ _CHOICES = '"choices":'
 
 
 def _telling() -> Iterator[tuple[str, Select[Any]]]:
+    """Yield (label, query) pairs that find audit entries, notifications and log entries that could reveal a ballot."""
     yield (
         "journal row",
         select(JournalEntry.id).where(

@@ -102,6 +102,7 @@ def recount_command(ctx: click.Context, code: str) -> None:
 
 
 def _actor(login: str) -> Actor:
+    """Return the actor for a login name; raises `Refused` if there is no such account."""
     account = require_found(people.account(login), rules.NO_ACCOUNT, login=login)
     return require_found(people.actor(account.person_id, now()), rules.NO_ACCOUNT, login=login)
 

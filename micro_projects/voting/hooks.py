@@ -67,6 +67,7 @@ def describe(ids: Sequence[int]) -> dict[int, Described]:
 
 @built_once
 def _select_describe(ids: Sequence[int]) -> Select[Round]:
+    """Build the query for the rounds with these ids."""
     return select(Round).where(Round.id.in_(ids))
 
 
@@ -296,6 +297,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _to_cast(round_: Round) -> DeskItem:
+    """Build the task that asks a resident to vote in the round."""
     endpoint, facts = "voting.vote" if round_.on_web else "voting.round", {"round": pages.title_of(round_)}
     return DeskItem(N_("%(round)s：请您投票"), endpoint, {"code": round_.code}, round_.closes_at, facts)
 
@@ -318,6 +320,9 @@ def _of_moderator(round_: Round, request: VoidRequest | None) -> list[DeskItem]:
 
 
 def _of_district(round_: Round, request: VoidRequest | None, now: datetime) -> list[DeskItem]:
+    """Return the district's tasks for a round: complete the review of its voiding, or consent to a motion to void
+    it.
+    """
     if round_.state == "void":
         until = review_until(round_, now, ("reconsidering",))
         what = N_("%(round)s已经作废，能不能重新表决在等区里复议：请办结复议")
@@ -330,6 +335,7 @@ def _of_district(round_: Round, request: VoidRequest | None, now: datetime) -> l
 def _item(
     what: str, endpoint: str, round_: Round, until: datetime | None = None, *, waits: bool = False
 ) -> DeskItem:
+    """Build a task list entry that links to one of the round's pages."""
     return DeskItem(what, endpoint, {"code": round_.code}, until, {"round": round_.code}, waits=waits)
 
 

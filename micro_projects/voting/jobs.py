@@ -61,6 +61,7 @@ def to_freeze(now: datetime) -> Iterator[Due]:
 
 
 def _roll(due: Due) -> enrolment.Listed:
+    """Read the voter roll for the cycle named in the job's key."""
     cycle = cycles.by_id(int(due.key.split(":")[0]))
     return enrolment.read(cycle.pack.unit, cycle.place_id)
 
@@ -96,6 +97,7 @@ def _job(
     """
 
     def waiting(now: datetime) -> Iterator[Due]:
+        """Yield a job for each round in `states` whose step is due by `now`."""
         for round_ in read(*states):
             at = due_at(round_)
             if at is not None and at <= now:
@@ -103,9 +105,11 @@ def _job(
                 yield Due(f"{round_.id}:{at.isoformat()}", at)
 
     def of(due: Due) -> Round:
+        """Load the round named in the job's key."""
         return queries.by_id(int(due.key.split(":")[0]))
 
     def run(due: Due, now: datetime, *found: object) -> None:
+        """Run the step on the job's round, if it is still due."""
         round_ = of(due)
         at = due_at(round_)
         if round_.state in states and at is not None and at <= now:
@@ -117,12 +121,14 @@ def _job(
 
 
 def _to_open(round_: Round) -> datetime | None:
+    """Return when to open voting, or None if the council decides or key trustees have yet to take the key."""
     if round_.keepers and round_keys.has_private_key(round_.code):
         return None  # The key trustees must first take the key off the server (keepers.jobs).
     return round_.opens_at if round_.resolve_by == "residents" else None
 
 
 def _to_unseal(round_: Round) -> datetime | None:
+    """Return when to decrypt the ballots, or None if the key is unavailable or there is nothing to decrypt."""
     if not round_keys.has_private_key(round_.code) or round_keys.is_lost(round_):
         return None  # Wait until two trustees return their shares, or the round is voided.
     by_residents = round_.resolve_by == "residents" and round_.ballots is None
@@ -130,10 +136,12 @@ def _to_unseal(round_: Round) -> datetime | None:
 
 
 def _to_finish_opening(round_: Round) -> datetime | None:
+    """Return when to finish an incomplete opening of the ballots, or None if there is none."""
     return round_.state_since if round_.ballots is not None and round_.opened_at is None else None
 
 
 def _to_count(round_: Round) -> datetime | None:
+    """Return when to count the round, or None if its ballots are not open or the council decides."""
     return round_.opened_at if round_.resolve_by == "residents" else None
 
 
@@ -145,10 +153,12 @@ def _uncounted(now: datetime) -> Iterator[Due]:
 
 
 def _to_fix_void(round_: Round) -> datetime | None:
+    """Return when to record a void round's missing Merkle roots, or None if none are missing."""
     return round_.state_since if result_actions.lacks_roots(round_) else None
 
 
 def _to_destroy(round_: Round) -> datetime | None:
+    """Return when to destroy the round's private key, or None if it is still needed or already destroyed."""
     still_needed = round_.state == "reconciled" and round_.resolve_by == "residents"
     return None if still_needed or round_.key_destroyed_at or _to_fix_void(round_) else round_.state_since
 

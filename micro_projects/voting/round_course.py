@@ -66,6 +66,7 @@ def waiting(round_: Round) -> Waiting:
 
 @built_once
 def _waiting(round_id: int) -> Select[VoidRequest, int, bool]:
+    """Build the query for what a round awaits: a pending motion to void, completed paper entry and any discrepancy."""
     differs = exists().where(RoundDifference.round_id == Round.id, RoundDifference.superseded_at.is_(None))
     query = (
         select(VoidRequest, PaperFinish.round_id, differs)
@@ -139,6 +140,7 @@ def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: 
 
 
 def _vote(round_: Round, state: str, now: datetime) -> Step:
+    """Build the round's timeline step for the residents' vote."""
     text = ""
     if state != "done" and round_.unit == "household":
         text = _("名册上有 %(roll)s 户，每户一张选票。", roll=round_.roll_size)
@@ -149,12 +151,14 @@ def _vote(round_: Round, state: str, now: datetime) -> Step:
 
 
 def _reconcile(round_: Round, state: str) -> Step:
+    """Build the round's timeline step for reconciling the ballot counts."""
     told = _("系统核对登记的人数和选票数；对不上的，社区要书面说明。") if state != "done" else ""
     url = url_for("voting.reconciliation", code=round_.code) if state != "next" else ""
     return Step(_("核对票数"), state, told, url)
 
 
 def _count(round_: Round, state: str) -> Step:
+    """Build the round's timeline step for opening and counting the ballots, with its progress."""
     if state == "done":
         return Step(_("开票和计票"), state, at=round_.opened_at)
     if (
@@ -174,12 +178,14 @@ def _count(round_: Round, state: str) -> Step:
 
 
 def _adopt(round_: Round, state: str) -> Step:
+    """Build the round's timeline step for the council's adoption of the result."""
     if state == "done":  # Adopted by the council, or by the sub-district in its place.
         return Step(_("结果已确认"), state, at=round_.state_since)
     return Step(_("议事会确认"), state, _("居民议事会确认结果，不能改换项目。"))
 
 
 def _result(round_: Round, state: str) -> Step:
+    """Build the round's timeline step for the public notice of the result."""
     url = url_for("voting.result", code=round_.code) if state == "now" else ""
     told = _("结果、每个项目的说明和匿名投票记录都公示。")
     if round_.ballots is not None and round_.ballots < round_.records_from:
@@ -188,6 +194,7 @@ def _result(round_: Round, state: str) -> Step:
 
 
 def _by_council(round_: Round) -> list[Step]:
+    """Build the timeline of a round that the council decides instead of the residents."""
     over = round_.state in ("adopted", "void")
     steps = []
     if not round_.without_vote:

@@ -55,6 +55,7 @@ def round_page(code: str) -> Any:
 
 
 def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
+    """Render a round's public page: projects, turnout, timeline and any motion to void it."""
     actor = get_actor_or_none()
     by_channel = queries.turnout(round_.id)
     waiting = round_course.waiting(round_)

@@ -56,6 +56,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 @built_once
 def _rounds(actor: Actor) -> Executable:
+    """Build the query for a worker's active resident votes, with the status of letters, ballot papers and booths."""
     return (
         select(Round, _letters_wait(), _ballots_printed(), _booth_announced())
         .join(SubjectRow, SubjectRow.id == Round.id)
@@ -66,17 +67,20 @@ def _rounds(actor: Actor) -> Executable:
 
 
 def _letters_wait() -> ColumnElement[bool]:
+    """Return the SQL condition that a round has voters whose voting letter still needs printing."""
     return exists(
         select(RoundVoter.entry_id).where(RoundVoter.round_id == Round.id, TO_PRINT).correlate(Round)
     )
 
 
 def _ballots_printed() -> ColumnElement[bool]:
+    """Return the SQL condition that a round has a printed run of ballot papers that was not abandoned."""
     printed = PaperRun.printed_at.is_not(None) & PaperRun.given_up_at.is_(None)
     return exists().where(PaperRun.round_id == Round.id, printed)
 
 
 def _booth_announced() -> ColumnElement[bool]:
+    """Return the SQL condition that a round has a booth shift that was not cancelled before it began."""
     stands = BoothShift.closed_at.is_(None) | (BoothShift.closed_at >= BoothShift.starts_at)
     return exists().where(BoothShift.round_id == Round.id, stands)
 

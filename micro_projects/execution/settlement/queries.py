@@ -291,6 +291,7 @@ def _sums(contract_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def _fen(value: object) -> int:
+    """Return a `Money` or numeric amount as integer fen, treating NULL as zero."""
     return value.fen if isinstance(value, Money) else int(value or 0)  # type: ignore[call-overload]
 
 
@@ -304,6 +305,7 @@ def draft(project_id: int) -> SettlementDraft | None:
 
 @built_once
 def _select_draft(project_id: int) -> Select[SettlementDraft]:
+    """Build the query for a project's draft final account."""
     return select(SettlementDraft).where(SettlementDraft.project_id == project_id)
 
 
@@ -321,6 +323,7 @@ def drafted(project_id: int) -> tuple[SettlementDraft | None, list[SettlementPoi
 
 @built_once
 def _drafted(project_id: int) -> Executable:
+    """Build the query for a project's draft final account with its disputed points."""
     return (
         select(SettlementDraft, SettlementPoint)
         .outerjoin(SettlementPoint, SettlementPoint.draft_id == SettlementDraft.id)
@@ -360,6 +363,7 @@ def given_back(project_id: int) -> dict[str, Money]:
 
 @built_once
 def _given_back(project_id: int) -> Executable:
+    """Build the query for the money returned at a project's settlement, summed by receiving account kind."""
     return (
         select(LedgerAccount.kind, func.sum(Posting.amount))
         .join(LedgerAccount, LedgerAccount.id == Posting.debit_id)

@@ -134,6 +134,10 @@ def waive_penalty(by: Actor, project: Project, stands: Money, reason: str, now: 
 
 
 def _lower(by: Actor, project: Project, stands: Money, reason: str, now: datetime) -> PenaltyWaiver:
+    """Reduce the late penalty to `stands`, notify the council, publish the reason and return the waiver.
+
+    Raises `Refused` without a reason, with a conflict of interest, after settlement or if the amount is not lower.
+    """
     require(reason.strip(), refusals.REASON_NEEDED)
     parties.require_no_conflict_of_interest(by, project)
     require(project.state not in AFTER_SETTLEMENT, refusals.NOT_RUNNING)
@@ -208,6 +212,7 @@ def _reply(
 
 
 def _disclose(project: Project, draft: SettlementDraft, now: datetime) -> None:
+    """Publish the current stage of the contractor's review of the draft final account."""
     late = claims.penalty_taken(parties.contract_in_force(project), now)
     facts: dict[str, Any] = {"penalty": late.stands.fen, "reply": draft.state}
     if draft.state in ("disputed", "answered"):
@@ -228,6 +233,7 @@ def _disclose(project: Project, draft: SettlementDraft, now: datetime) -> None:
 
 
 def _took_part(project: Project, draft: SettlementDraft, person_id: int) -> bool:
+    """Return whether a person has already been involved in the final account, e.g. by answering its dispute."""
     return person_id == draft.answered_by or settlement_queries.took_part(project.id, person_id)
 
 
@@ -255,6 +261,7 @@ def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None
 
 
 def _tell_firm(project: Project, draft: SettlementDraft, now: datetime) -> None:
+    """Notify the contractor that its disputed points have been answered."""
     contract = parties.contract_in_force(project)
     firm = award_queries.firm_person(contract.contractor_id)
     inbox.send_notification(
@@ -263,4 +270,5 @@ def _tell_firm(project: Project, draft: SettlementDraft, now: datetime) -> None:
 
 
 def _url(project: Project) -> str:
+    """Return the URL path of the project's final account page."""
     return f"/projects/{project.code}/account"

@@ -56,6 +56,7 @@ def account(code: str) -> Any:
 
 
 def _account(code: str) -> str:
+    """Return the URL of the project's final account page."""
     return url_for("projects.account", code=code)
 
 
@@ -77,6 +78,7 @@ def agree(code: str) -> Any:
         )
 
     def do(at: datetime) -> None:
+        """Record the contractor's agreement to the draft account, unless it changed after the page was loaded."""
         # Otherwise the command reports why it is not possible.
         if (there := _to_agree(project, at))[0] in rules.SILENT:
             require_unchanged(str(there))
@@ -133,6 +135,7 @@ def answer_account(code: str) -> Any:
         del form[about]
 
     def do(at: Any) -> None:
+        """Record the submitted answer to each disputed point."""
         answers = {p.about: form[p.about].data or "" for p in points}
         actions.answer(get_actor(), project, answers, form.penalty.data, at)
 
@@ -178,6 +181,7 @@ def decide(code: str) -> Any:
     between(form.met_on, min(project.state_since, (draft or project).state_since), now())
 
     def do(at: Any) -> None:
+        """Record the submitted decision on the disputed final account."""
         met = form.met_on.data if form.how.data == "meeting" else None
         actions.decide(get_actor(), project, form.how.data, met, form.text.data or "", form.penalty.data, at)
 

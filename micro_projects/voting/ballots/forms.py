@@ -126,6 +126,7 @@ class BallotForm(Form):
         return self._sent().own_word()
 
     def _sent(self) -> Sent:
+        """Return the submitted page, choices and verification word."""
         return Sent(self.page.data, tuple(self.choices.data or ()), str(self.word.data or ""))
 
     def named(self, form: str) -> list[str]:

@@ -142,6 +142,7 @@ def listed(lines: Sequence[BallotLine], form: BallotForm, ballot_form: str, soug
 
 
 def _item(line: BallotLine, chosen: bool, typed: Mapping[str, str], against: Mapping[str, str]) -> Item:
+    """Build the display item for one project on the ballot, naming any projects it excludes."""
     return Item(
         line.code,
         line.title,
@@ -199,5 +200,6 @@ def side_by_side(shown: Sequence[BallotLine], texts: Mapping[str, Told]) -> list
 
 
 def _excerpt(text: str) -> str:
+    """Collapse whitespace and truncate the text to `_EXCERPT` characters plus an ellipsis."""
     plain = " ".join(text.split())
     return plain if len(plain) <= _EXCERPT else f"{plain[:_EXCERPT]}…"

@@ -195,6 +195,7 @@ def was_cast(round_: Round, way: Way, ballot: Kept) -> Response:
 
 
 def _page(template: str, round_: Round, form: BallotForm | None, way: Way, **shown: Any) -> str:
+    """Render a ballot template with the round, form and the voting channel's navigation."""
     return render_template(
         template, round=round_, title=pages.title_of(round_), form=form, way=way, crumbs=way.crumbs, **shown
     )

@@ -56,6 +56,7 @@ def lines(round_id: int) -> Sequence[BallotLine]:
 
 @built_once
 def _lines(round_id: int) -> Executable:
+    """Build the query for a round's non-withdrawn projects in ballot order, with kind, location and first photo."""
     return (
         select(
             RoundProject.place,

@@ -61,6 +61,7 @@ def review(code: str) -> Any:
 
 
 def _taken(code: str, sent: Sent, by: Actor, epoch: int | None = None) -> Response:
+    """Cast the signed-in voter's ballot and respond with its receipt, by redirect for a browser."""
     word = sent.own_word()
     receipt, at = together(
         actions.Sent(by, code, sent.ballot, word, sent.page.sheet, epoch), actions.cast_all

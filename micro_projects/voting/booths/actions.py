@@ -75,6 +75,7 @@ def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> N
 
 
 def _disclose(kind: str, msgid: str, round_: Round, shift: BoothShift, now: datetime) -> None:
+    """Append an entry with a booth shift's venue and hours to the public log."""
     ends = shift.starts_at if shift.taken_back else shift.until
     disclose_about(
         round_,

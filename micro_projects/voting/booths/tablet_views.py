@@ -41,6 +41,7 @@ def tablet(token: str) -> Any:
 
 
 def _start(shift: BoothShift, form: BoothCode, status: int = 200) -> Response:
+    """Render the booth tablet's code entry page, clearing the previous voter's ticket and receipt."""
     round_ = queries.by_id(shift.round_id)
     page = render_template(
         "voting/booths/booth_start.html",
@@ -61,6 +62,7 @@ def _start(shift: BoothShift, form: BoothCode, status: int = 200) -> Response:
 
 
 def _home(shift: BoothShift) -> str:
+    """Return the URL of the booth tablet's start page."""
     return url_for("voting.tablet", token=shift.token)
 
 
@@ -100,6 +102,7 @@ def _shown(token: str) -> Shown | None:
 
 
 def _way(shift: BoothShift, mine: Mine) -> Way:
+    """Return the navigation URLs and base template for voting on the booth tablet."""
     return Way(
         choose=url_for("voting.tablet_step", token=shift.token),
         cast=_cast(shift),
@@ -110,6 +113,7 @@ def _way(shift: BoothShift, mine: Mine) -> Way:
 
 
 def _cast(shift: BoothShift) -> str:
+    """Return the URL at which the booth tablet casts a ballot."""
     return url_for("voting.tablet_cast", token=shift.token)
 
 

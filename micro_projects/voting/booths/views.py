@@ -53,6 +53,7 @@ def _mine(code: str) -> Round:
 
 
 def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status: int = 200) -> Any:
+    """Render a round's booth shifts and the form for announcing one; return the page and HTTP status."""
     closes = get_closing_time(round_, now())
     page = render_template(
         "voting/booths/booth_list.html",
@@ -88,6 +89,7 @@ def open_booth(code: str) -> Any:
 
 
 def _local(typed: datetime) -> datetime:
+    """Interpret a naive date and time as local time."""
     return typed.replace(tzinfo=ZONE)
 
 
@@ -107,6 +109,7 @@ def _shift(
     given: CheckedIn | None = None,
     refused: Refused | None = None,
 ) -> Response:
+    """Render a booth shift's check-in page, with voter search, the tablet's QR code and any code just issued."""
     tablet = code_printing.on_this_server(url_for("voting.tablet", token=shift.token))
     return code_pages.finding(
         "voting/booths/booth_shift.html",
@@ -143,10 +146,12 @@ def check_in(code: str, number: int) -> Any:
     here = url_for("voting.given_code", code=code, number=number)
 
     def check(at: datetime) -> CheckedIn:
+        """Check in the selected voter and return their one-time code."""
         to = code_queries.recipient(round_.id, request.form.get("entry", ""))
         return booth_actions.check_in(by, round_, shift, to.entry_id, at)
 
     def show(given: CheckedIn) -> Response:
+        """Show the issued one-time code, by redirect for a browser."""
         theirs = store_secret(here, [given.code, given.expires_at.isoformat()], now())
         if by_browser():
             return ballot_pages.build_uncached_response(redirect(theirs, 303))

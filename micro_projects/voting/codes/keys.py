@@ -20,6 +20,7 @@ _BYTES = 32
 
 
 def _path() -> Path:
+    """Return the path of the voting codes' HMAC key file."""
     folder: Path = current_app.extensions["settings"].keys
     return folder / "codes-1.key"
 
@@ -49,6 +50,7 @@ def booth(shift: str, code: str) -> bytes | None:
 
 
 def _mac(message: bytes) -> bytes | None:
+    """Return the HMAC-SHA256 of `message` under the voting code key, or None if the key file is missing."""
     try:
         return hmac.digest(_path().read_bytes(), message, "sha256")
     except FileNotFoundError:

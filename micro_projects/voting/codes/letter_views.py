@@ -50,6 +50,7 @@ def _mine(code: str) -> Round:
 def _page(
     round_: Round, form: FindVoter, voters: Sequence[Voter] | None, refused: Refused | None = None
 ) -> Response:
+    """Render the voting letters page: print runs, counts per grid and voter search."""
     runs = code_queries.runs(round_.id)
     return code_pages.finding(
         "voting/code_letters.html",

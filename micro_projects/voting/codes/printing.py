@@ -53,6 +53,7 @@ def on_this_server(path: str) -> str:
 
 
 def _letter(to: Recipient, name: str, code: str) -> dict[str, Any]:
+    """Return the template data for one voting letter: name, household, voting code and QR code."""
     where = _("%(grid)s，%(household)s", grid=to.grid, household=to.household) if to.grid else to.household
     grouped = base32.grouped(code, LETTER_GROUP)
     # The code goes in the URL fragment, which browsers do not send and servers therefore cannot log.
@@ -65,6 +66,7 @@ def _letter(to: Recipient, name: str, code: str) -> dict[str, Any]:
 
 
 def _once(round_: Round) -> str:
+    """Return the voting letter's sentence on one vote per person or household and on voting again."""
     if round_.unit == "household":
         return str(_("一户一票：这是您全家的一张选票，家里谁来投都行。截止前可以再投，以最后一次为准。"))
     if not round_.on_web:
@@ -75,6 +77,7 @@ def _once(round_: Round) -> str:
 
 
 def _days(round_: Round, now: datetime) -> dict[str, str]:
+    """Return the voting letter's opening and closing times, or the earliest closing time if opening was delayed."""
     closes = get_closing_time(round_, now)
     if closes > round_.closes_at:
         return {"when": _("开始时间推迟"), "until": _("最早%(closes)s截止", closes=last_minute(closes))}

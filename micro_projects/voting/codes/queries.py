@@ -76,6 +76,9 @@ def account(round_id: int, now: datetime | None = None) -> CodeAccount:
 
 @built_once
 def _account(round_id: int, now: datetime | None, *, closed: bool) -> Executable:
+    """Build the query counting a round's letter codes (issued, cancelled, used) and booth codes (given, used,
+    lapsed).
+    """
     letters = (
         select(
             func.count().label("issued"),
@@ -134,6 +137,7 @@ def of_run(run: CodeRun) -> list[Recipient]:
 
 
 def _by_door(query: Select[*tuple[Any, ...]]) -> list[Recipient]:
+    """Run a recipient query and return the recipients in door-to-door order."""
     to = (Recipient(*row) for row in db.session.execute(query))
     return sorted(to, key=lambda one: (door_order(one.household), one.entry_id))
 
@@ -196,6 +200,9 @@ def areas(round_id: int) -> list[Area]:
 
 @built_once
 def _select_areas(round_id: int) -> Select[int | None, str, int, int, int, int]:
+    """Build the query counting, per grid, a round's voters and those with an account, a letter or a letter to
+    print.
+    """
     grid = get_alias(Place, "grid")
     return (
         select(
@@ -232,6 +239,7 @@ def runs(round_id: int) -> list[Run]:
 
 @built_once
 def _select_runs(round_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for a round's recent print runs and older batches with valid codes, newest first."""
     live = (
         select(func.count())
         .where(VotingCode.run_id == CodeRun.id, VotingCode.cancelled_at.is_(None))

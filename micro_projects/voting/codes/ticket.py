@@ -55,4 +55,5 @@ def end(answer: Response, path: str) -> None:
 
 
 def _signer() -> URLSafeSerializer:
+    """Return the serializer that signs ballot tickets."""
     return URLSafeSerializer(str(current_app.secret_key), salt=f"ballot-ticket{last_leaving()}")

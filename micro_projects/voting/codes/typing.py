@@ -81,4 +81,5 @@ def _wrong(limits: Mapping[str, int]) -> Refused:
 
 
 def _minutes(key: bytes, most: int, at: datetime) -> int:
+    """Return the minutes to wait before another code may be tried, allowing `most` attempts per `WINDOW`."""
     return compute_wait_minutes(people.attempts([key], at - WINDOW), at, most)

@@ -70,6 +70,7 @@ def to_ballot(letter: VotingCode) -> Response:
 
 
 def _start(form: LetterCode, status: int = 200) -> Response:
+    """Render the page for entering a letter's voting code, clearing the previous voter's ticket and receipt."""
     take_back(url_for("voting.code_cast"), now())
     answer = unkept(Response(render_template("voting/code_start.html", form=form), status))
     code_ticket.end(answer, PATH)
@@ -99,6 +100,7 @@ def _shown() -> Shown:
 
 
 def _way(mine: Mine, voter: str = "") -> Way:
+    """Return the navigation URLs for voting with a letter's code."""
     return Way(
         choose=url_for("voting.code_step"),
         cast=url_for("voting.code_cast"),

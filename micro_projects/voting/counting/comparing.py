@@ -158,6 +158,7 @@ def _sum(shares: list[tuple[int, int]]) -> tuple[int, int]:
 
 
 def _two(one: tuple[int, int], other: tuple[int, int]) -> tuple[int, int]:
+    """Add two (numerator, denominator) fractions without reducing the result."""
     if one[1] == other[1]:
         return one[0] + other[0], one[1]
     return one[0] * other[1] + other[0] * one[1], one[1] * other[1]
@@ -166,6 +167,7 @@ def _two(one: tuple[int, int], other: tuple[int, int]) -> tuple[int, int]:
 def _spread(
     parts: Mapping[str, str], winners: frozenset[str], costs: Mapping[str, Number]
 ) -> dict[str, Spread]:
+    """Return the number and total cost of funded projects per category; `parts` maps project to category."""
     found = {}
     for part in sorted(set(parts.values())):
         here = [project for project in winners if parts.get(project) == part]

@@ -89,6 +89,7 @@ def _money(value: Number) -> str:
 
 
 def _percent(basis_points: int | None) -> str:
+    """Format basis points as a percentage truncated to one decimal, or a dash for None."""
     return "–" if basis_points is None else f"{basis_points // 100}.{basis_points % 100 // 10} %"
 
 

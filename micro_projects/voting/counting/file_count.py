@@ -135,6 +135,7 @@ def _rule(file: RoundFile, asked: str | None, notes: list[Note]) -> Rule:
 
 
 def _least(written: str) -> Number | None:
+    """Parse a minimum score; return None if it is empty and raise `Refused` if it is not a number."""
     if not written:
         return None
     try:

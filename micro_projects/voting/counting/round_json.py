@@ -28,6 +28,7 @@ _NEXT = N_("请改正文件的这一处后重新计票；格式说明见文档 d
 
 
 def _bad(code: str, why: str) -> Refusal:
+    """Define a 422 refusal for an error in a JSON round file."""
     return Refusal(f"json_{code}", why, _NEXT, 422)
 
 
@@ -88,6 +89,7 @@ def write_json(
 
 
 def _json(value: Any) -> str:
+    """Serialise a value as compact JSON without escaping non-ASCII characters."""
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
 
 
@@ -98,6 +100,7 @@ def _rows(key: str, rows: Sequence[Mapping[str, Any]]) -> str:
 
 
 def _project(counted: Count, project: Project, unit: int) -> dict[str, Any]:
+    """Return a project's entry in the round file: cost, votes, score and whether it was funded."""
     found: dict[str, Any] = {
         "id": project.id,
         "cost": decimal(Fraction(project.cost) / unit),
@@ -112,6 +115,7 @@ def _project(counted: Count, project: Project, unit: int) -> dict[str, Any]:
 
 
 def _ballot(record: Record) -> dict[str, Any]:
+    """Return a ballot record's entry in the round file: id, choices, and any points and receipt."""
     found: dict[str, Any] = {"id": record.id, "choices": list(record.ballot.projects)}
     if record.ballot.points:
         found["points"] = [str(Fraction(points)) for points in record.ballot.points]
@@ -149,6 +153,7 @@ def read_json(source: bytes) -> RoundFile:
 
 
 def _loaded(source: bytes) -> tuple[Any, str]:
+    """Parse UTF-8 JSON, keeping decimals as strings; return the value and the text. Raises `Refused` if invalid."""
     try:
         text = source.decode("utf-8-sig")
         return json.loads(text, parse_float=str, parse_int=_whole), text
@@ -263,6 +268,7 @@ class _Reader:
         return found
 
     def _ballot(self, form: Form, named: list[str], points: Any, where: str, mark: str) -> Ballot:
+        """Build a ballot in canonical order from a record's choices and, for a points ballot, its validated points."""
         if form != "points":
             return Ballot(tuple(sorted(named)) if form == "approval" else tuple(named))
         given = [

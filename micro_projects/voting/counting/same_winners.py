@@ -115,4 +115,5 @@ class _Moments:
 
     @staticmethod
     def _key(done: int, purse: BudgetState) -> tuple[object, ...]:
+        """Return a hashable key for the search state: projects processed and the state of the budget."""
         return done, purse.remaining, purse.allowance, purse.stopped_by, frozenset(purse.taken.items())

@@ -72,11 +72,13 @@ def _others(purse: BudgetState, terms: Terms, group: list[Project], used: list[P
 
 
 def _funded(purse: BudgetState, terms: Terms, order: list[Project]) -> list[Project]:
+    """Return the projects that a greedy pass funds when it takes them in this order."""
     turns, _ = spend(purse, terms, order)
     return [project for project, turn in zip(order, turns, strict=True) if turn.funded]
 
 
 def _tie(standing: ScoredRound, rule: TieRule, group: list[Project], used: list[Project], other: Try) -> Tie:
+    """Describe a tie that mattered: the order used and an alternative, with the projects each funds."""
     lot = standing.ties.lot
     return Tie(
         score=standing.scores[group[0].id],

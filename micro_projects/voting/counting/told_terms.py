@@ -132,6 +132,7 @@ class _Reader:
     line: int
 
     def _need(self, condition: object, key: str) -> None:
+        """Raise `Refused`, naming the parameter `key`, unless `condition` holds."""
         require(condition, BAD_TERMS, line=self.line, what=key)
 
     def figure(self, key: str, default: Number | None) -> Number | None:
@@ -143,6 +144,7 @@ class _Reader:
         return self._exact(self.value[key], key)
 
     def _exact(self, text: object, key: str) -> Number:
+        """Parse a decimal or fraction string exactly; raises `Refused`, naming `key`, if it is invalid."""
         self._need(isinstance(text, str) and len(text) <= 60 and "e" not in text.lower(), key)
         try:
             value = Fraction(str(text))

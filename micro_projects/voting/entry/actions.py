@@ -69,6 +69,7 @@ def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
 
 
 def _begin(by: Actor, round_: Round, way: str, now: datetime) -> PaperPass:
+    """Create and return a worker's data entry pass for paper ballots; `way` is the input method."""
     sitting = PaperPass(round_id=round_.id, by_id=by.id, way=way, began_at=now)
     db.session.add(sitting)
     db.session.flush()
@@ -78,6 +79,11 @@ def _begin(by: Actor, round_: Round, way: str, now: datetime) -> PaperPass:
 def _enter(
     by: Actor, round_: Round, sitting: PaperPass, serial: str, marks: Marks, now: datetime
 ) -> PaperEntry:
+    """Store and return one reading of a paper ballot.
+
+    Raises `Refused` if its serial number is unknown or cancelled, or it was already entered by this worker or by
+    two people.
+    """
     shown = paper_numbers.serial(serial)
     sheet = require_found(paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=shown)
     require(not sheet.cancelled, paper_rules.CANCELLED, serial=shown)
@@ -211,6 +217,7 @@ def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -
 
 
 def _require_entering(round_: Round) -> None:
+    """Raise `Refused` unless the round is still accepting the entry of paper ballots."""
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state == "entering", paper_rules.NOT_ENTERING)
     require(paper_queries.finish(round_.id) is None, paper_rules.FINISHED_ALREADY)

@@ -50,6 +50,7 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
 
 @built_once
 def _with_paper(actor: Actor) -> Executable:
+    """Build the query for rounds in the actor's areas with print runs to count or paper ballots to enter."""
     handed_in = exists().where(RollMark.round_id == Round.id, RollMark.channel == "paper")
     out = exists().where(
         PaperStub.round_id == Round.id, PaperStub.issue_id.is_not(None), PaperStub.ended == ""

@@ -50,6 +50,7 @@ def open_pass(round_id: int, person_id: int) -> PaperPass | None:
 
 @built_once
 def _select_open_pass(round_id: int, person_id: int) -> Select[PaperPass]:
+    """Build the query for a worker's unfinished data entry pass in a round."""
     return select(PaperPass).where(
         PaperPass.round_id == round_id, PaperPass.by_id == person_id, PaperPass.finished_at.is_(None)
     )
@@ -144,6 +145,7 @@ def read_once(round_id: int) -> int:
 
 @built_once
 def _select_read_once(round_id: int) -> Select[int]:
+    """Build the query counting the paper ballots that have been entered only once."""
     once = (
         select(PaperEntry.serial)
         .where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
@@ -173,15 +175,21 @@ def differences(round_id: int, digits: str = "") -> list[Difference]:
 
 @built_once
 def _differences(round_id: int) -> Executable:
+    """Build the query for all of a round's paper ballots whose two readings differ."""
     return _differing(round_id, None)
 
 
 @built_once
 def _difference(round_id: int, digits: str) -> Executable:
+    """Build the query for the differing readings of the paper ballot with this serial number."""
     return _differing(round_id, digits)
 
 
 def _differing(round_id: int, digits: str | None) -> Executable:
+    """Build the query for pairs of differing readings from finished passes, with who entered them and any ruling.
+
+    `digits` limits it to one serial number.
+    """
     first, second = aliased(PaperEntry), aliased(PaperEntry)
     first_pass, second_pass = aliased(PaperPass), aliased(PaperPass)
     one, other = aliased(Person), aliased(Person)

@@ -67,6 +67,7 @@ class InDoubt(str):
 
 
 def _serial(value: Value, written: ColumnFormat) -> str:
+    """Parse a cell as a ballot serial number; raises `CellError` if it is malformed or in scientific notation."""
     typed = _typed(value)
     if kinds.EXPONENT.fullmatch(typed):
         raise CellError(kinds.LOST, typed)
@@ -77,6 +78,10 @@ def _serial(value: Value, written: ColumnFormat) -> str:
 
 
 def _marks(value: Value, written: ColumnFormat) -> str:
+    """Parse a cell as a ballot's marks; raises `CellError` if the spreadsheet turned them into a number or date.
+
+    Returns `InDoubt` for a value that may be an invalid-ballot code stripped of its leading zero.
+    """
     typed = _typed(value)
     if isinstance(value, int | float) and value >= 10:
         raise CellError(JOINED, typed)

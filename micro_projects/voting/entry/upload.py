@@ -92,4 +92,5 @@ def _with_good_serials(
 
 
 def _fault(row: Row, no: Refusal, facts: dict[str, object]) -> Fault:
+    """Convert a refusal into a translated error for one spreadsheet row."""
     return Fault(row.line, translate_refusal(no, facts)[0])

@@ -89,6 +89,7 @@ def paper_upload_confirm(code: str) -> Any:
 
 
 def _purpose(round_: Round) -> str:
+    """Return the key that ties a stored upload to this round and the signed-in user."""
     return f"paper:{round_.code}:{get_actor().id}"
 
 
@@ -99,6 +100,7 @@ def _upload(
     asked: import_feedback.ColumnQuestions | None = None,
     file: str = "",
 ) -> Any:
+    """Render the form for uploading a table of paper ballots, with any error or questions about its columns."""
     return page(
         "paper_upload.html",
         round_,

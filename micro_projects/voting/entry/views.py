@@ -36,10 +36,12 @@ SHOWN = 8
 
 
 def _read(round_: Round, typed: str) -> Marks:
+    """Parse a paper ballot's typed marks under the round's ballot rules."""
     return paper_marks.read(typed, queries.terms(round_), paper_entry_queries.numbers(round_.id))
 
 
 def _said(round_: Round, rows: Sequence[PaperEntry | PaperSettlement]) -> list[str]:
+    """Format stored readings of paper ballots for display, using the projects' ballot numbers."""
     places = {code: place for place, code in paper_entry_queries.numbers(round_.id).items()}
     return [said(Marks(row.content, row.reason), places) for row in rows]
 
@@ -59,6 +61,7 @@ def paper_enter(code: str) -> Any:
     typed = (form.serial.data or "").strip()
 
     def enter(at: datetime) -> str:
+        """Enter the typed ballot, or undo the last entry if the undo key was typed; return "entered" or "undone"."""
         if typed in (UNDO, "－", "—"):
             _undo(round_, at)
             return "undone"
@@ -77,6 +80,7 @@ def paper_enter(code: str) -> Any:
 
 
 def _entry(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
+    """Render the form for entering paper ballots, with the worker's latest entries and any error."""
     sitting = paper_entry_queries.open_pass(round_.id, get_actor().id)
     newest = list(paper_entry_queries.last_of(sitting.id, SHOWN)) if sitting else []
     at_marks = refused is not None and refused.refusal.code in paper_rules.ABOUT_MARKS
@@ -111,6 +115,7 @@ def paper_undo(code: str) -> Any:
 
 
 def _undo(round_: Round, at: datetime) -> None:
+    """Undo the worker's latest ballot entry, as shown on the submitted page."""
     paper_entry_actions.undo(get_actor(), round_, at, shown=request.form.get("newest", ""))
 
 
@@ -186,6 +191,9 @@ def paper_settle(code: str, serial: str) -> Any:
 
 
 def _difference(round_: Round, serial: str, form: SettleForm, refused: Refused | None) -> Any:
+    """Render a ballot's two differing readings with the form to settle them; raises `Refused` if they do not
+    differ.
+    """
     there = paper_entry_queries.differences(round_.id, serial)
     require(there, paper_rules.NO_DIFFERENCE, serial=serial[:20])
     readings = _said(round_, [there[0].first, there[0].second])
@@ -228,6 +236,7 @@ def paper_finish_post(code: str) -> Any:
 
 
 def _finish(round_: Round, form: FinishForm, refused: Refused | None) -> Any:
+    """Render the form for declaring the entry of paper ballots complete."""
     return page(
         "paper_finish.html",
         round_,

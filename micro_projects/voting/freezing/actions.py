@@ -314,6 +314,7 @@ def _round(
 
 
 def _sentence(round_: Round, place: Place, year: int, projects: int) -> Sentence:
+    """Build the public log sentence announcing that a round has been frozen."""
     facts = {
         "place": place.name,
         "year": year,
@@ -329,5 +330,6 @@ def _sentence(round_: Round, place: Place, year: int, projects: int) -> Sentence
 
 
 def _loaded(round_: Round) -> dict[str, Any]:
+    """Return the round's frozen parameters, parsed from their canonical JSON."""
     value: Any = canonical.load(round_.frozen_json.encode())
     return dict(value)

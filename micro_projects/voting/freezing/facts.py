@@ -114,6 +114,7 @@ def voters(unit: str, place_id: int) -> Any:
 
 
 def _roll_size(unit: str, place_id: int) -> int:
+    """Count a community's eligible voters, as persons or households according to `unit`."""
     return db.session.scalar(select(func.count()).select_from(voters(unit, place_id).subquery())) or 0
 
 

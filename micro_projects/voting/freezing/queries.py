@@ -155,6 +155,9 @@ def _with_d2(
 
 @built_once
 def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
+    """Build the query for the cycles' candidate proposals, with their latest D2 notice and the objections holding
+    it.
+    """
     newest = (
         select(func.max(Notice.id))
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
@@ -196,6 +199,9 @@ def _same_text(proposal_ids: Sequence[int]) -> set[int]:
 
 @built_once
 def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
+    """Build the query for the proposals whose current text is the one in their latest D2, with no step to be
+    repeated.
+    """
     newest = (
         select(func.max(DisclosedText.notice_id))
         .where(DisclosedText.proposal_id == Proposal.id, DisclosedText.kind == "D2")
@@ -239,6 +245,7 @@ def versions(proposal_ids: Sequence[int]) -> dict[int, ProposalVersion]:
 
 @built_once
 def _versions(proposal_ids: Sequence[int]) -> Select[ProposalVersion]:
+    """Build the query for the current version of each given proposal."""
     query = select(ProposalVersion).join(
         Proposal,
         and_(Proposal.id == ProposalVersion.proposal_id, Proposal.version == ProposalVersion.number),

@@ -42,6 +42,7 @@ def standing(cycle_id: int) -> list[Group]:
 
 @built_once
 def _standing(cycle_id: int) -> Select[ExclusiveGroup, Proposal]:
+    """Build the query for a cycle's active groups of mutually exclusive proposals, one row per member."""
     return (
         select(ExclusiveGroup, Proposal)
         .join(ExclusiveMember, ExclusiveMember.group_id == ExclusiveGroup.id)

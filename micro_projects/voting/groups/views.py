@@ -29,12 +29,14 @@ def groups(place: str, year: int) -> Any:
 
 
 def _own(place: str, year: int) -> Cycle:
+    """Return the cycle; raises `Refused` unless the user may manage its groups of mutually exclusive proposals."""
     cycle = cycles.cycle(place, year)
     require(may(get_actor(), "ballot.group", cycle.place_id, cycle.path), NOT_ALLOWED)
     return cycle
 
 
 def _page(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) -> Any:
+    """Render a cycle's groups of mutually exclusive proposals and the form for adding one."""
     form.offer(group_queries.free(cycle.id))
     page = render_template(
         "voting/groups.html",

@@ -77,11 +77,13 @@ def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
 
 
 def _standing(round_: Round, now: datetime) -> dict[str, KeyShare]:
+    """Return the round's valid key shares by trustee seat."""
     taken = keeper_queries.standing(round_, keeper_queries.shares(round_.id), now)
     return {share.seat: share for share in taken}
 
 
 def _taken(by: Actor, round_: Round, seat: str, share: Share, now: datetime) -> KeyShare:
+    """Build the record of a trustee taking a key share, choosing at random the words they must later confirm."""
     asked = rules.asked(random.SystemRandom())
     return KeyShare(
         round_id=round_.id,
@@ -114,6 +116,7 @@ def confirm(by: Actor, round_: Round, typed: Sequence[str], now: datetime) -> Ke
 
 
 def _mine(by: Actor, shares: Sequence[KeyShare]) -> KeyShare:
+    """Return the key share held by `by`; raises `Refused` if they hold none."""
     for share in shares:
         if share.person_id == by.id:
             return share
@@ -180,6 +183,7 @@ def restore(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def _by_seat(round_: Round) -> list[KeyShare]:
+    """Return the round's key shares in trustee seat order."""
     return sorted(keeper_queries.shares(round_.id), key=lambda share: rules.number_of(share.seat))
 
 

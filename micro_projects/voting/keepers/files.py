@@ -74,12 +74,14 @@ def restore(code: str, seats: list[str], public_key: bytes) -> None:
 
 
 def _keep(code: str, seat: str, what: str, share: Share) -> None:
+    """Write a trustee's key share, as words, atomically to the round's file `<seat>.<what>`."""
     atomic_file.write_atomically(
         round_keys.path(code, f"{seat}.{what}"), " ".join(keeper_words.words(share)).encode("ascii")
     )
 
 
 def _read(code: str, seat: str, what: str) -> Share:
+    """Read a trustee's key share from the round's file `<seat>.<what>`; raises `Refused` if it is gone."""
     try:
         return keeper_words.read(round_keys.path(code, f"{seat}.{what}").read_text("ascii"))
     except FileNotFoundError:

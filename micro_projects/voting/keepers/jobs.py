@@ -64,6 +64,7 @@ def unreturned(now: datetime) -> Iterator[Due]:
 
 
 def _due(round_id: int, steps: dict[str, datetime | None], done: Set[str], now: datetime) -> Iterator[Due]:
+    """Yield a job for each of a round's steps that is due by `now` and not in `done`."""
     for step, at in steps.items():
         if at is not None and at <= now and f"{round_id}:{step}" not in done:
             yield Due(f"{round_id}:{step}", at)
@@ -85,11 +86,13 @@ def ask_back(due: Due, now: datetime) -> None:
 
 
 def _round(due: Due) -> tuple[Round, KeySplit | None]:
+    """Return the job's round and the record of its key split, if any."""
     round_id = int(due.key.partition(":")[0])
     return queries.by_id(round_id), keeper_queries.split_of(round_id)
 
 
 def _ask(due: Due, round_: Round, step: str, now: datetime) -> None:
+    """Remind key trustees of `step`, or report it as overdue if this is the overdue job."""
     act = actions.late if due.key.endswith(LATE) else actions.remind
     act(CLOCK_ACTOR, round_, step, now)
 

@@ -67,6 +67,7 @@ def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
 
 
 def _row(seat: Seat) -> dict[str, Any]:
+    """Return the display row for a trustee seat: holder and when the share was taken, confirmed and returned."""
     share = seat.share
     nobody = _("还没有人领取") if seat.holders else _("现在没有人担任这个角色")
     return {
@@ -80,6 +81,7 @@ def _row(seat: Seat) -> dict[str, Any]:
 
 
 def _may_take(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tuple[str, str]]:
+    """Return (seat, label) for each free trustee seat whose key share the actor may take."""
     if actor is None or round_.state != "frozen":
         return []
     free = [one.seat for one in seats if one.share is None]
@@ -105,6 +107,7 @@ def _back(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
 
 
 def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> bool:
+    """Return whether the actor may return a key share: more are needed and they have not returned one yet."""
     if actor is None or round_.state not in keeper_queries.AFTER or round_.resolve_by != "residents":
         return False
     theirs = [
@@ -138,6 +141,7 @@ def of_former(actor: Actor, round_: Round) -> list[DeskItem]:
 
 
 def _item(actor: Actor, round_: Round, shares: list[KeyShare]) -> DeskItem | None:
+    """Return the actor's task to take, confirm or return a key share for the round, or None."""
     args, facts = {"code": round_.code}, {"round": round_.code}
     mine = next((s for s in shares if s.person_id == actor.person_id), None)
     if round_.state != "frozen":

@@ -53,5 +53,6 @@ def sheet(round_: Round, seat: str, share: Share, now: datetime) -> Document:
 
 
 def _cell(part: tuple[int, str, int]) -> list[str]:
+    """Format one word of a printed key share as table cells: position, word and word number."""
     at, word, number = part
     return [f"{at}.", word, str(number)]

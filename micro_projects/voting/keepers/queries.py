@@ -47,6 +47,7 @@ def standing(round_: Round, taken: Sequence[KeyShare], now: datetime) -> list[Ke
 
 
 def _in_office(taken: Sequence[KeyShare], holders: Sequence[people.Holder]) -> list[KeyShare]:
+    """Return the key shares that count: those confirmed, or whose holder still has the seat's role."""
     offices = {(holder.person_id, holder.role) for holder in holders}
     return [share for share in taken if share.confirmed_at or (share.person_id, share.seat) in offices]
 
@@ -120,6 +121,7 @@ def get_closing_time(round_: Round, now: datetime) -> datetime:
 
 
 def _kept(*states: str) -> list[ColumnElement[bool]]:
+    """Return the SQL conditions for rounds in these states whose key is held by trustees."""
     return [Round.keepers.is_(True), Round.public_key.is_not(None), Round.state.in_(states)]
 
 
@@ -202,6 +204,7 @@ def to_vote_or_kept(actor: Actor, now: datetime) -> Sequence[Round]:
 
 @built_once
 def _to_vote_or_kept(entry_ids: Sequence[int], person_id: int, now: datetime) -> Select[Round]:
+    """Build the query for rounds in which a person can vote or still has a key share to return."""
     to_vote = select_to_vote(entry_ids, now).with_only_columns(Round.id).order_by(None)
     kept = select(Round.id).join(KeyShare, KeyShare.round_id == Round.id)
     kept = kept.where(*_kept(*AFTER), Round.opened_at.is_(None))

@@ -43,6 +43,7 @@ def key(code: str) -> Any:
 
 
 def _page(round_: Round, refused: Refused | None, **forms: Any) -> Any:
+    """Render the key trustees' page for a round as an uncacheable response."""
     page = keeper_pages.page(round_, get_actor_or_none(), now())
     shown = {"confirm_form": ConfirmForm(formdata=None), "return_form": ReturnForm(formdata=None)} | forms
     if page.asked:
@@ -96,6 +97,7 @@ def confirm(code: str) -> Any:
     round_, form, by = queries.round_or_404(code), ConfirmForm(), get_actor()
 
     def confirmed(seat: str) -> str:
+        """Delete the server's copy of the confirmed key share and return the URL of the trustees' page."""
         keeper_actions.forget(round_, seat)
         return url_for("voting.key", code=code)
 

@@ -116,6 +116,7 @@ def _syndrome(share: Share) -> int:
 
 
 def _joined(symbols: Sequence[int]) -> int:
+    """Concatenate fixed-width symbols into one integer, most significant first."""
     value = 0
     for symbol in symbols:
         value = value << _SYMBOL_BITS | symbol
@@ -133,6 +134,7 @@ def _may_be(rest: int, at: int) -> bool:
 
 
 def _reduced(value: int, basis: Sequence[int]) -> int:
+    """Reduce `value` by an XOR basis; the result is 0 if it lies in the basis's span."""
     for one in basis:
         value = min(value, value ^ one)
     return value

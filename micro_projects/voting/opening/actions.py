@@ -149,6 +149,7 @@ def keep_records(round_: Round, ballots: Iterable[Content]) -> None:
 
 
 def _put(round_id: int, made: Sequence[Record]) -> None:
+    """Bulk-insert a round's cast vote records."""
     db.session.flush()
     bulk.insert_rows(CastVoteRecord, "round_id id content", [(round_id, *one) for one in made])
 
@@ -195,11 +196,16 @@ def lot_drawn(round_: Round, by: Actor, now: datetime) -> None:
 
 
 def _holds(ahead: Found, round_: Round) -> bool:
+    """Return whether a precomputed count is still valid: same opening of the ballots and same tie-breaking."""
     ties = count_queries.ties_of(round_, queries.projects(round_.id))
     return ahead.opened_at == round_.opened_at and ahead.counted.standing.ties == ties
 
 
 def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) -> None:
+    """Count the round, store and publish the result and update its proposals.
+
+    If a tie needs a random draw, prepare the draw instead. `ahead` is a precomputed count, used if still valid.
+    """
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
     result = ahead if ahead is not None and _holds(ahead, round_) else found(round_)
     counted = result.counted
@@ -291,6 +297,7 @@ def resolve(by: Actor, proposal_id: int, funded: bool, round_: Round, now: datet
 def _resolve(
     by: Actor, proposals: Sequence[Proposal], funded: bool, round_: Round, now: datetime, **who: Any
 ) -> None:
+    """Mark the proposals as selected or as not funded in this round."""
     act = "select" if funded else "not_fund"
     take_all(proposals, act, by=by, at=now, holder=rules.COUNT, round=round_.code, **who)
 

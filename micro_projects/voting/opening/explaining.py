@@ -44,6 +44,7 @@ def figure(text: str) -> Number:
 
 
 def _text(value: Number) -> int | str:
+    """Return an exact number for JSON: an int if it is whole, otherwise a fraction string."""
     return value.numerator if value.denominator == 1 else str(value)
 
 

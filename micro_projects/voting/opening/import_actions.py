@@ -197,10 +197,12 @@ def _basis_points(rule: Rule) -> int:
 
 
 def _step(rule: Rule) -> Money:
+    """Return the rule's Add1 increment as `Money`, by default one unit."""
     return _money(1 if rule.step is None else rule.step)
 
 
 def _title(row: Published) -> str:
+    """Return an imported project's name, or its id if it has none."""
     return row.project.name or row.project.id
 
 
@@ -228,6 +230,7 @@ def _groups(counted: FileCount) -> dict[str, str]:
 
 
 def _list(round_: Round, counted: FileCount) -> None:
+    """Store the imported round's projects with their official outcomes."""
     groups = _groups(counted)
     db.session.add_all(
         RoundProject(
@@ -259,10 +262,12 @@ def _money(amount: Number) -> Money:
 
 
 def _text(value: Number | None) -> str | None:
+    """Format an exact number as a fraction string; None stays None."""
     return None if value is None else str(Fraction(value))
 
 
 def _most(meta: dict[str, str], projects: int) -> int:
+    """Return the file's limit on projects per ballot, or `projects` if it sets none."""
     return parse_integer(meta.get("max_length", "")) or projects
 
 
@@ -276,6 +281,9 @@ def _dates(meta: dict[str, str]) -> tuple[datetime, datetime]:
 
 
 def _day(written: str, *, last: bool) -> date:
+    """Parse a Pabulib date. A bare year becomes its first day, or its last if `last`; unrecognised text becomes
+    1970-01-01.
+    """
     match = _DAY.fullmatch(written)
     if match is None:
         return date(1970, 1, 1)

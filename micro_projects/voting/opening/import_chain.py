@@ -85,5 +85,6 @@ def _missing(key: int, counted: FileCount) -> Sequence[Content]:
 
 
 def _has_result(key: int) -> bool:
+    """Return whether the round with id `key` already has a stored tally."""
     lines = [line.id for line in islice(queries.projects(key), 1)]
     return db.session.scalar(select(Tally.project_id).where(Tally.project_id.in_(lines))) is not None

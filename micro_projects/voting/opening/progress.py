@@ -21,6 +21,7 @@ def of(code: str) -> Iterator[Report]:
     file = _file(code)
 
     def report(done: int, many: int) -> None:
+        """Write the progress to the round's progress file, then call `pause`."""
         file.parent.mkdir(exist_ok=True)
         file.write_text(f"{done} {many}", encoding="utf-8")
         pause()
@@ -41,5 +42,6 @@ def read(code: str) -> tuple[int, int] | None:
 
 
 def _file(code: str) -> Path:
+    """Return the path of the file that holds the progress of explaining a round's count."""
     home: Path = current_app.extensions["settings"].common
     return home / "explaining" / code

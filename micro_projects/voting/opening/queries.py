@@ -61,6 +61,7 @@ def could_change(round_: Round, missing: int, surplus: int) -> Verdict:
 
 
 def what_is_counted(round_: Round) -> tuple[RoundData, Rule, Ties]:
+    """Load the inputs of a round's count: projects and ballots, the counting rule and the tie-breaking order."""
     lines = queries.projects(round_.id)
     ballots: list[Ballot] = []
     for content, times in queries.contents(round_.id):

@@ -123,15 +123,18 @@ def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) ->
 
 
 def _between(round_: Round, first: int, last: int) -> ColumnElement[bool]:
+    """Return the SQL condition for a round's stubs numbered `first` to `last` inclusive."""
     return (PaperStub.round_id == round_.id) & PaperStub.number.between(first, last)
 
 
 def _stub(round_: Round, number: int) -> PaperStub:
+    """Return the round's ballot stub with this number; raises `Refused` if there is none."""
     shown = paper_numbers.stub(number)
     return require_found(db.session.get(PaperStub, (round_.id, number)), paper_rules.NO_STUB, number=shown)
 
 
 def _require_out(stub: PaperStub) -> None:
+    """Raise `Refused` unless the stub's ballot paper has been handed out and is still outstanding."""
     shown = paper_numbers.stub(stub.number)
     require(stub.issue_id is not None, paper_rules.NOT_HANDED_OUT, number=shown)
     ended = paper_rules.ENDED.get(stub.ended, "")
@@ -139,6 +142,7 @@ def _require_out(stub: PaperStub) -> None:
 
 
 def _cancel(round_: Round, serial: str) -> None:
+    """Cancel a ballot's serial number; raises `Refused` if it is unknown, already entered or already cancelled."""
     digits = paper_numbers.read_serial(serial)
     entered = paper_entry_queries.entries(round_.id, digits)
     require(not entered, paper_rules.ENTERED_ALREADY, serial=paper_numbers.serial(digits))

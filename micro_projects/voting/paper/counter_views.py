@@ -52,11 +52,13 @@ def paper_hand_in(code: str) -> Any:
     chosen = request.form.get("voter", "")
 
     def hand_in(at: datetime) -> bool:
+        """Register the submitted ballot stub for the selected voter."""
         entry = require_found(paper_sheet_queries.voter(round_, chosen), paper_rules.NO_ENTRY)
         number = paper_numbers.read_stub(form.stub.data or "", round_.code)
         return paper_actions.hand_in(get_actor(), round_, entry, number, form.press.data or "", at)
 
     def page(refused: Refused | None) -> Any:
+        """Render the counter page with the voter search repeated and any error."""
         there = paper_sheet_queries.find_voters(round_, find.who.data or "")
         return _counter(round_, find, there, chosen, form, refused)
 
@@ -79,6 +81,9 @@ def _counter(
     form: HandInForm | None,
     refused: Refused | None,
 ) -> Any:
+    """Render the counter page for finding a voter and registering their stub, with a token against double
+    submission.
+    """
     if form is not None and not form.press.data:
         form.press.data = secrets.token_urlsafe(12)
     return page(

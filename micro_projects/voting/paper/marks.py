@@ -57,6 +57,7 @@ def tokens(typed: str) -> list[str]:
 
 
 def _tokens(plain: str) -> list[str]:
+    """Split typed marks at separators into non-empty tokens."""
     return [token for token in _APART.split(plain) if token]
 
 
@@ -66,6 +67,7 @@ def is_mark(token: str) -> bool:
 
 
 def _token(token: str, terms: Terms, by_place: Mapping[int, str]) -> tuple[str, int]:
+    """Parse one typed mark into (project code, points); raises `Refused` if it is invalid for this ballot."""
     given = _GIVEN.fullmatch(token)
     if given is None:
         raise Refused(paper_rules.NOT_A_MARK, typed=token[:20])

@@ -50,6 +50,7 @@ def printed(round_: Round, run: PaperRun, serials: Sequence[str], dated: datetim
 
 
 def _data(round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -> dict[str, Any]:
+    """Return the template data for a print run, shuffling the serial numbers and each ballot's project order."""
     chance = random.SystemRandom()
     dealt = chance.sample(list(serials), len(serials))
     lines = [line for line in queries.projects(round_.id) if not line.withdrawn]
@@ -96,4 +97,5 @@ def _data(round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -
 
 
 def _row(line: RoundProject) -> list[str]:
+    """Return a project's row on the ballot paper: number, title and cost."""
     return [str(line.place), line.title, str(line.cost)]

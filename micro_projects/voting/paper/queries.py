@@ -50,6 +50,7 @@ def account(round_id: int) -> PaperAccount:
 
 @built_once
 def _account(round_id: int) -> Select[*tuple[int, ...]]:
+    """Build the query counting a round's ballot papers by what became of them."""
     return select(*sums()).where(PaperStub.round_id == round_id)
 
 
@@ -62,6 +63,7 @@ def sums() -> tuple[ColumnElement[int], ...]:
 
 
 def _number_of(condition: ColumnElement[bool]) -> ColumnElement[int]:
+    """Return a SQL aggregate counting the rows that match `condition`."""
     return func.coalesce(func.sum(case((condition, 1), else_=0)), 0)
 
 
@@ -77,6 +79,10 @@ def entered(round_id: int, *, shown: bool = False) -> Entered:
 
 @built_once
 def _entered(round_id: int, *, shown: bool) -> Select[int, int, int]:
+    """Build the query counting twice-entered paper ballots: all, valid and invalid.
+
+    With `shown`, only entries from finished passes count.
+    """
     query = _readings(round_id)
     if shown:
         query = query.join(PaperPass, PaperPass.id == PaperEntry.pass_id)
@@ -117,10 +123,12 @@ def settled(round_id: int) -> list[Reading]:
 
 
 def _readings(round_id: int) -> Select[str, str, str]:
+    """Build the query for each twice-entered ballot's final reading: the agreed one, or else the ruling."""
     content, reason = func.min(PaperEntry.content), func.min(PaperEntry.reason)
     agree = and_(content == func.max(PaperEntry.content), reason == func.max(PaperEntry.reason))
 
     def third(column: InstrumentedAttribute[str]) -> ColumnElement[str]:
+        """Return `column` from the ruling on the ballot's differing readings, or "" if there is none."""
         query = select(column).where(
             PaperSettlement.round_id == round_id, PaperSettlement.serial == PaperEntry.serial
         )

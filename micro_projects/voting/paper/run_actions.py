@@ -122,6 +122,7 @@ def give_up(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
 
 
 def _require_before_closing(round_: Round) -> None:
+    """Raise `Refused` unless the round uses paper ballots and is frozen or open."""
     require("paper" in round_.channels.split() and round_.resolve_by == "residents", paper_rules.NO_PAPER)
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in ("frozen", "open"), paper_rules.TOO_LATE_TO_PRINT)

@@ -35,6 +35,7 @@ def runs(round_id: int) -> Sequence[PaperRun]:
 
 @built_once
 def _select_runs(round_id: int) -> Select[PaperRun]:
+    """Build the query for a round's ballot print runs in order."""
     return select(PaperRun).where(PaperRun.round_id == round_id).order_by(PaperRun.number)
 
 
@@ -83,6 +84,7 @@ def by_run(round_id: int) -> dict[int, PaperAccount]:
 
 @built_once
 def _select_by_run(round_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query counting a round's ballot papers per print run, by what became of them."""
     query = select(PaperStub.run_id, *paper_queries.sums()).where(PaperStub.round_id == round_id)
     return query.group_by(PaperStub.run_id)
 
@@ -99,6 +101,7 @@ def by_holder(round_id: int) -> list[HolderAccount]:
 
 @built_once
 def _select_by_holder(round_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query counting a round's ballot papers per person they were issued to, by what became of them."""
     return (
         select(PaperIssue.to_id, Person.public_name, *paper_queries.sums())
         .select_from(PaperStub)
@@ -120,6 +123,7 @@ def still_out(round_id: int) -> dict[int, tuple[int, ...]]:
 
 @built_once
 def _select_still_out(round_id: int) -> Select[int, int]:
+    """Build the query for (holder id, stub number) of ballot papers that are still outstanding."""
     return (
         select(PaperIssue.to_id, PaperStub.number)
         .join(PaperIssue, PaperIssue.id == PaperStub.issue_id)
@@ -129,6 +133,7 @@ def _select_still_out(round_id: int) -> Select[int, int]:
 
 
 def _purposes(round_id: int) -> dict[int, tuple[str, ...]]:
+    """Return the purposes for which each person was issued ballot papers, by person id."""
     found_: dict[int, tuple[str, ...]] = {}
     for holder, purpose in db.session.execute(*_select_purposes(round_id)):
         found_[holder] = (*found_.get(holder, ()), purpose)
@@ -137,6 +142,7 @@ def _purposes(round_id: int) -> dict[int, tuple[str, ...]]:
 
 @built_once
 def _select_purposes(round_id: int) -> Select[int, str]:
+    """Build the query for the distinct (holder id, purpose) pairs of a round's issued ballot papers."""
     query = select(PaperIssue.to_id, PaperIssue.purpose).where(PaperIssue.round_id == round_id).distinct()
     return query.order_by(PaperIssue.purpose)
 

@@ -38,6 +38,7 @@ def paper(code: str) -> Any:
 
 
 def _home(round_: Round, form: OrderForm, refused: Refused | None) -> Any:
+    """Render a round's paper ballot overview: totals, print runs, holders and the print order form."""
     return page(
         "paper.html",
         round_,
@@ -59,6 +60,7 @@ def _home(round_: Round, form: OrderForm, refused: Refused | None) -> Any:
 
 
 def _workers(round_: Round) -> int:
+    """Count the community workers in the round's area."""
     return len({one.person_id for one in people.holders(round_.path, now(), ("worker",))})
 
 
@@ -133,6 +135,7 @@ def paper_stacks(code: str) -> Any:
 
 
 def _stacks(round_: Round, sent: dict[str, Any], refused: Refused | None) -> Any:
+    """Render the forms for issuing, taking back and spoiling ballot papers; `sent` holds the one submitted."""
     forms = {"stack": StackForm, "back": BackForm, "spoiled": SpoiledForm}
     shown = {name: sent.get(name) or kind(formdata=None) for name, kind in forms.items()}
     workers = paper_sheet_queries.workers(round_, now())
@@ -160,6 +163,7 @@ def paper_out(code: str) -> Any:
     form.to.choices = list(paper_sheet_queries.workers(round_, now()).items())
 
     def stack() -> tuple[int, int, str, int]:
+        """Return the submitted first and last stub numbers, purpose and recipient id."""
         first, last = (paper_numbers.read_stub(f.data, round_.code) for f in (form.first, form.last))
         return first, last, form.purpose.data, form.to.data
 
@@ -179,6 +183,7 @@ def paper_back(code: str) -> Any:
     round_, form = round_for(code, "paper.account"), BackForm()
 
     def do(at: datetime) -> None:
+        """Take back the submitted range of unused ballot papers."""
         first, last = (
             paper_numbers.read_stub(f.data, round_.code) for f in (form.first_back, form.last_back)
         )
@@ -200,6 +205,7 @@ def paper_spoiled(code: str) -> Any:
     round_, form = round_for(code, "paper.account"), SpoiledForm()
 
     def do(at: datetime) -> None:
+        """Record the submitted ballot paper as spoiled."""
         number = paper_numbers.read_stub(form.stub.data, round_.code)
         paper_actions.spoil(get_actor(), round_, number, form.serial.data or "", at)
 

@@ -97,6 +97,7 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def _leave_to_council(by: Actor, round_: Round, words: str, voted: int, now: datetime) -> None:
+    """Hand the round's decision to the council and publish why; discard the sealed ballots if too few voted."""
     round_.resolve_by = "council"
     journal.write_audit_entry(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
     if few_voted(round_):
@@ -128,6 +129,7 @@ def lengthen(by: Actor, round_: Round, now: datetime) -> bool:
 def _ask_why(
     by: Actor, round_: Round, lines: Sequence[Line], words: str, until: datetime, now: datetime
 ) -> None:
+    """Replace the round's recorded discrepancies, publish any found and request an explanation by `until`."""
     for row in reconcile_queries.in_force(round_.id):
         row.superseded_at = now
     db.session.flush()
@@ -243,6 +245,7 @@ def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None)
 
 
 def _judged(verdict: Verdict) -> str:
+    """Return the message id for whether a discrepancy is harmless, could change the winners or is undetermined."""
     if not verdict.could:
         return HARMLESS
     return COULD if verdict.exact else NOT_EXCLUDED
@@ -285,9 +288,11 @@ def move_void(by: Actor, round_: Round, now: datetime, ground: str = "difference
 
 
 def _piles(lines: Sequence[Line]) -> dict[str, Any]:
+    """Return the public log facts with the expected and actual count of each pile of ballots."""
     return {"piles": [reconcile_rules.figures(line) for line in lines]}
 
 
 def _in_question(lines: Sequence[Line]) -> dict[str, int]:
+    """Return the numbers of surplus ("over") and missing ("short") ballots."""
     missing, surplus = in_question(lines)
     return {"over": surplus, "short": missing}

@@ -48,6 +48,7 @@ def reconciled() -> Iterator[Finding]:
 
 
 def _accounts() -> dict[int, list[Line]]:
+    """Return every round's stored expected and actual ballot counts, by round id."""
     found: dict[int, list[Line]] = {}
     for row in db.session.scalars(select(RoundAccount)):
         found.setdefault(row.round_id, []).append(Line(row.pile, row.expected, row.actual))
@@ -55,6 +56,7 @@ def _accounts() -> dict[int, list[Line]]:
 
 
 def _channels() -> defaultdict[int, Counter[str]]:
+    """Count the voters marked as having voted, by round id and channel."""
     query = select(RollMark.round_id, RollMark.channel, func.count())
     found: defaultdict[int, Counter[str]] = defaultdict(Counter)
     for round_id, channel, marks in db.session.execute(query.group_by(RollMark.round_id, RollMark.channel)):
@@ -63,6 +65,7 @@ def _channels() -> defaultdict[int, Counter[str]]:
 
 
 def _settled(round_: Round, differs: list[Line]) -> bool:
+    """Return whether exactly these discrepancies are on record for the round and all have been explained."""
     known = reconcile_queries.in_force(round_.id)
     return reconcile_queries.same(known, differs) and reconcile_queries.explained(known)
 

@@ -107,6 +107,7 @@ def explaining_late(now: datetime) -> Iterator[Due]:
 
 
 def _unexplained() -> Iterator[tuple[int, datetime]]:
+    """Iterate over (round id, deadline) for the rounds with an unexplained discrepancy."""
     return iter({row.round_id: row.due_at for row in reconcile_queries.unexplained()}.items())
 
 
@@ -131,6 +132,7 @@ def to_void(now: datetime) -> Iterator[Due]:
 
 
 def _round(due: Due) -> Round:
+    """Load the round named in the job's key."""
     return queries.by_id(int(due.key.split(":")[0]))
 
 
@@ -175,6 +177,7 @@ def note_explaining_late(due: Due, now: datetime) -> None:
 
 
 def _to_explain_by(round_: Round) -> datetime:
+    """Return the deadline for explaining the round's discrepancies, aborting the job if none is outstanding."""
     known = reconcile_queries.in_force(round_.id)
     require_due(round_.state == "entering" and not reconcile_queries.explained(known))
     return known[-1].due_at

@@ -52,5 +52,6 @@ def void_withdrawn(round_: Round, now: datetime) -> None:
 
 
 def _tell(round_: Round, roles: tuple[str, ...], words: Sentence, page: str, now: datetime) -> None:
+    """Immediately notify the holders of `roles` in the round's area, linking to `page` under the round."""
     told = {holder.person_id for holder in people.holders(round_.path, now, roles)}
     send_notification(told, words, f"/rounds/{round_.code}{page}", now, at_once=True)

@@ -90,6 +90,7 @@ def page(round_: Round) -> Page:
 
 
 def _row(line: Line) -> dict[str, Any]:
+    """Return the display row comparing a pile's expected and actual ballot counts."""
     if not line.differs:
         verdict = _("一致")
     elif line.missing:
@@ -105,6 +106,7 @@ def _row(line: Line) -> dict[str, Any]:
 
 
 def _witness(round_: Round, proof: RoundProof | None) -> dict[str, Any] | None:
+    """Return display data for the example showing how a discrepancy could change the winners, or None."""
     if proof is None or not proof.witness:
         return None
     found: Any = canonical.load(proof.witness.encode())

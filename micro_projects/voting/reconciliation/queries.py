@@ -100,6 +100,7 @@ def was_overdue(round_id: int) -> bool:
 
 
 def _overdue(round_id: object) -> Exists:
+    """Return the SQL condition that the round has a discrepancy whose explanation became overdue."""
     return exists().where(RoundDifference.round_id == round_id, RoundDifference.overdue_at.is_not(None))
 
 
@@ -241,6 +242,7 @@ def key_found() -> Sequence[Round]:
 
 
 def _unmoved(*which: ColumnElement[bool]) -> Sequence[tuple[Round, int]]:
+    """Return the matching rounds with no pending motion to void, each with its number of earlier such motions."""
     moved = select(func.count()).select_from(VoidRequest).where(VoidRequest.round_id == Round.id)
     waits = exists().where(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None))
     query = select(Round, moved.correlate(Round).scalar_subquery()).where(*which, ~waits)
@@ -267,6 +269,7 @@ def to_explain() -> dict[Round, datetime]:
 
 @built_once
 def _to_explain() -> Select[Round, datetime]:
+    """Build the query for rounds with unexplained discrepancies, and their deadlines."""
     return (
         select(Round, RoundDifference.due_at)
         .join(RoundDifference, RoundDifference.round_id == Round.id)
@@ -276,4 +279,5 @@ def _to_explain() -> Select[Round, datetime]:
 
 
 def _differs() -> Exists:
+    """Return the SQL condition that a round's expected and actual ballot counts differ."""
     return exists().where(RoundAccount.round_id == Round.id, RoundAccount.expected != RoundAccount.actual)

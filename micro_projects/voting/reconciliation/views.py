@@ -35,6 +35,7 @@ def reconciliation(code: str) -> Any:
 
 
 def _page(round_: Round, form: ExplainForm | None, refused: Refused | None) -> Any:
+    """Render a round's reconciliation page, with the explanation form if the viewer may use it."""
     page = reconcile_pages.page(round_)
     record_version(_figures(page.known))
     if not page.open:
@@ -56,6 +57,7 @@ def _page(round_: Round, form: ExplainForm | None, refused: Refused | None) -> A
 
 
 def _figures(known: Sequence[RoundDifference]) -> str:
+    """Encode the discrepancies' counts as a page version, to detect changes before an explanation is saved."""
     return " ".join(f"{row.pile}:{row.expected}:{row.actual}" for row in known)
 
 
@@ -67,6 +69,7 @@ def explain(code: str) -> Any:
     form = ExplainForm.asking([row.pile for row in reconcile_pages.page(round_).known])
 
     def do(at: datetime) -> None:
+        """Save the explanation, unless the discrepancies changed after the page was loaded."""
         permit(by, "round.explain", round_.place_id, round_.path)
         require_unchanged(_figures(reconcile_queries.in_force(round_.id)))
         reconcile_actions.explain(by, round_, form.words(), at)

@@ -98,12 +98,14 @@ def adopt(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def _adopted(by: Actor, round_: Round, words: str, now: datetime) -> None:
+    """Publish that the round's result was adopted and emit the `result_adopted` hook."""
     winners, spent = _outcome(round_)
     disclose_step(round_, "round.adopted", words, now, winners=winners, spent=spent)
     voting_hooks.result_adopted.emit(round_, by, now)
 
 
 def _outcome(round_: Round) -> tuple[int, Money]:
+    """Return the number of funded projects in the round and their total cost."""
     funded = [
         line.project for line in queries.result(round_.id) if line.allocation and line.allocation.funded
     ]
@@ -263,6 +265,7 @@ def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> N
 
 
 def _end(by: Actor, faulty: Sequence[Proposal], now: datetime) -> None:
+    """Mark proposals that were never rewritten as not funded, and send the notifications."""
     with batch_notifications():
         take_each(faulty, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in faulty:
@@ -322,6 +325,7 @@ def post_result(
 
 
 def _sentence(round_: Round) -> Sentence:
+    """Build the sentence summarising a round's result for its D3 notice."""
     winners, spent = _outcome(round_)
     facts: dict[str, Any] = {
         "round": round_.code,
@@ -341,6 +345,7 @@ def _sentence(round_: Round) -> Sentence:
 
 
 def _facts(round_: Round, lines: Sequence[queries.ResultRow]) -> dict[str, Any]:
+    """Return the public log facts for a round's result: turnout, discrepancies and each project's outcome."""
     differs = reconcile_rules.differing(reconcile_queries.account(round_.id))
     rule = {"rule": round_.rule} | ({"rule_by": "points"} if round_.in_points else {})
     return ({} if round_.ballots is None else rule) | {

@@ -35,6 +35,7 @@ def about(round_: Round) -> dict[str, str]:
 
 
 def _dated(round_: Round) -> dict[str, str]:
+    """Return the Pabulib metadata for a round's place, dates and currency."""
     place = queries.place_of(round_)
     return {
         "description": f"{place.name} {round_.code}" + (f" {round_.title}" if round_.title else ""),
@@ -48,6 +49,7 @@ def _dated(round_: Round) -> dict[str, str]:
 
 
 def _ours(round_: Round) -> dict[str, str]:
+    """Return the Pabulib metadata for a round held in this system, including its ballot limits."""
     found = _dated(round_) | {"language": "zh", "min_length": "1"}
     if round_.form in ("approval", "ranked"):
         found["max_length"] = str(round_.most)

@@ -39,6 +39,7 @@ def of(round_: Round) -> Noticed:
 
 @built_once
 def _of(round_id: int) -> Select[Notice, str | None, Outage | None]:
+    """Build the query for a round's D3 notices, newest first, with redacted part names and unaccounted outages."""
     of_entry = and_(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index)
     return (
         select(Notice, Nullable(ContentPart.name), Nullable(Outage))

@@ -139,6 +139,7 @@ def shown(round_: Round) -> Shown:
 
 
 def _rows(round_: Round, lines: Sequence[queries.ResultRow], voice: Voice) -> list[Row]:
+    """Build the result table's rows: each project's rank, score, cumulative spending and explanation."""
     money, rows, spent = amounts(round_.currency), [], 0
     plains = {line.project.code: _plain(line) for line in lines}
     winners = bought_in(plain for plain in plains.values() if plain)
@@ -181,6 +182,7 @@ def _plain(line: queries.ResultRow) -> Explanation | None:
 
 
 def _url(line: queries.ResultRow) -> str:
+    """Return the URL of a result row's proposal, or "" if it has none."""
     if line.project.proposal_id is None:
         return ""
     return str(url_for("proposals.proposal", code=line.project.code))
@@ -204,6 +206,7 @@ def _bar(round_: Round, plain: Explanation | None, before: int, cost: int, funde
 
 
 def _unit(round_: Round) -> str:
+    """Return the translated "points" suffix for scores, or "" if the round counts votes."""
     return _(" 分") if round_.in_points else ""
 
 
@@ -255,6 +258,7 @@ def one(round_: Round, number: int) -> One:
 
 
 def _course(all_: Shown, row: Row) -> list[dict[str, Any]]:
+    """Compare a project's effective votes with the winner's in each Equal Shares round until its fate was decided."""
     shares = row.shares
     if shares is None:
         return []
@@ -278,6 +282,7 @@ def _course(all_: Shown, row: Row) -> list[dict[str, Any]]:
 
 
 def _money(round_: Round, all_: Shown, row: Row) -> tuple[list[dict[str, Any]], Money | None]:
+    """Return how a project's supporters spent their Equal Shares budget, and its total; ([], None) if unknown."""
     shares, money = row.shares, amounts(round_.currency)
     if shares is None or shares.left is None:
         return [], None

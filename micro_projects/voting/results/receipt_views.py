@@ -81,6 +81,7 @@ def _shown(round_: Round, found: tuple[str, str] | None) -> dict[str, Any]:
 def _page(
     round_: Round, form: FindForm, result: dict[str, Any] | None, status: int = 200, *, mistyped: bool = False
 ) -> Response:
+    """Render the page for finding a ballot record by its receipt, as an uncacheable response."""
     page = render_template(
         "voting/results/find.html",
         round=round_,
@@ -118,6 +119,7 @@ def mine() -> Any:
 
 
 def _recorded(one: receipt_queries.Recorded) -> str:
+    """Describe whether a ballot is recorded for the voter or household, and through which channel."""
     if not one.channel:
         return str(_("没有"))
     channel = _(rules.CHANNELS[one.channel])
@@ -148,6 +150,7 @@ def panel(round_: Round, actor: Actor | None, now: Any) -> Markup | None:
 
 
 def _unkept(page: str, status: int = 200) -> Response:
+    """Wrap HTML in a response that must not be cached."""
     answer = Response(page, status, mimetype="text/html")
     answer.headers["Cache-Control"] = "no-store"
     return answer

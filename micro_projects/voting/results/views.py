@@ -114,6 +114,7 @@ def _counted_anew(round_: Round, made: Callable[[Round], str], media: str, name:
 
 
 def _file(body: str, media: str, name: str) -> Response:
+    """Return `body` as a download with this media type and file name."""
     answer = Response(body, mimetype=media)
     save_as(answer, name)
     return answer

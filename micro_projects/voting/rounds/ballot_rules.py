@@ -80,12 +80,14 @@ def require_ballot(terms: Terms, ballot: Ballot) -> Ballot:
 
 
 def _approval(terms: Terms, ballot: Ballot) -> Ballot:
+    """Return an approval ballot in canonical form; raises `Refused` if it names too many projects."""
     named = tuple(sorted(set(ballot.projects)))
     require(len(named) <= terms.most, TOO_MANY, chosen=len(named), most=terms.most)
     return Ballot(named)
 
 
 def _budgeted(terms: Terms, ballot: Ballot) -> Ballot:
+    """Return a budgeted ballot in canonical form; raises `Refused` if its projects exceed the budget."""
     named = tuple(sorted(set(ballot.projects)))
     cost = sum(terms.costs[code] for code in named)
     require(cost <= terms.budget, OVER_BUDGET, cost=Money(cost), budget=Money(terms.budget))
@@ -93,12 +95,14 @@ def _budgeted(terms: Terms, ballot: Ballot) -> Ballot:
 
 
 def _ranked(terms: Terms, ballot: Ballot) -> Ballot:
+    """Return a ranked ballot in canonical form; raises `Refused` if it repeats a project or ranks too many."""
     require(len(set(ballot.projects)) == len(ballot.projects), RANKED_TWICE)
     require(len(ballot.projects) <= terms.most, TOO_MANY, chosen=len(ballot.projects), most=terms.most)
     return Ballot(ballot.projects)
 
 
 def _points(terms: Terms, ballot: Ballot) -> Ballot:
+    """Return a points ballot in canonical form; raises `Refused` if its points are invalid, all zero or too many."""
     require(len(set(ballot.projects)) == len(ballot.projects) == len(ballot.points), WRONG_POINTS)
     require(all(isinstance(n, int) and n >= 0 for n in ballot.points), WRONG_POINTS)
     given = {code: n for code, n in zip(ballot.projects, ballot.points, strict=True) if n}

@@ -98,6 +98,7 @@ _SEALED = ("round_id", "entry_id", "sealed", "salt")
 
 
 def _repeated(round_id: int, entry_id: int, sheet: str) -> str:
+    """Derive a receipt code from the voter and `sheet`, so that a resubmission gets the same one; "" if no `sheet`."""
     key: str = current_app.extensions["settings"].secret_key
     return receipts.repeated(key, round_id, entry_id, sheet) if sheet else ""
 
@@ -113,6 +114,7 @@ def stands(round_id: int, entry_id: int, seal: str) -> bool:
 
 
 def _seal(salt: bytes) -> str:
+    """Return a short hash of a sealed ballot's salt, used to tell whether it is still the voter's current ballot."""
     return hashlib.sha256(b"ballot" + salt).hexdigest()[:16]
 
 
@@ -131,6 +133,7 @@ def require_voter(round_: Round, entry_id: int, now: datetime) -> None:
 
 
 def _permitted(round_: Round | Casting, mine: Mine, channel: str, now: datetime) -> int:
+    """Return the voter's roll entry id; raises `Refused` if voting is closed or they may not vote in this channel."""
     require_in_time(round_, now)
     entry_id = require_found(mine.entry_id, rules.NOT_VOTER)
     if refusal := rules.barred(round_.channels, channel, mine.channel):
@@ -139,6 +142,7 @@ def _permitted(round_: Round | Casting, mine: Mine, channel: str, now: datetime)
 
 
 def _mark(round_id: int, entry_id: int, channel: str) -> dict[str, Any]:
+    """Return the column values, with a random salt, for the row that marks a voter as having voted."""
     return {"round_id": round_id, "entry_id": entry_id, "channel": channel, "salt": os.urandom(32)}
 
 

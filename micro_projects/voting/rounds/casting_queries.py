@@ -136,6 +136,7 @@ def voter_of(round_id: int, person_id: int) -> int | None:
 
 
 def _mine(asked: Executable, who: Mapping[str, int]) -> Mine:
+    """Run a voter lookup query and return the person's voting status, or `NOBODY` if it finds no row."""
     row = db.session.connection().execute(asked, who).first()
     return Mine(True, row[1], row[0]) if row else NOBODY
 

@@ -65,6 +65,7 @@ def read(unit: str, place_id: int, ahead: Listed | None = None) -> Listed:
 
 
 def _voters(entries: str) -> int:
+    """Count the voters in a serialised part of the roll, excluding members listed under another voter's entry."""
     return sum(len(set(one.split(":"))) == 1 for one in entries.split())
 
 

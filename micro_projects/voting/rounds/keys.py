@@ -87,9 +87,11 @@ def _may_be(file: Path, public_key: bytes) -> bool:
 
 
 def _end(round_: Round) -> Path:
+    """Return the path of the file that records the Merkle roots with which a round with key trustees ended."""
     folder: Path = current_app.extensions["settings"].keys / "ended"
     return folder / (round_.public_key or b"").hex()
 
 
 def _roots(round_: Round) -> bytes:
+    """Return the round's roll mark root and sealed ballot root, concatenated."""
     return (round_.mark_root or b"") + (round_.sealed_root or b"")

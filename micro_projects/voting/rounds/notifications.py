@@ -156,8 +156,10 @@ def again(proposal: Proposal, round_: Round, now: datetime, *, in_doubt: bool = 
 
 
 def _as_resolved(text: str, round_: Round) -> str:
+    """Return the message id, or its council variant if the council decided the round."""
     return BY_COUNCIL[text] if round_.resolve_by == "council" else text
 
 
 def _url(round_: Round, page: str = "") -> str:
+    """Return the URL path of the round's page, or of `page` under it."""
     return f"/rounds/{round_.code}{page}"

@@ -23,6 +23,7 @@ def amounts(currency: str) -> type[Money]:
         return Money
 
     def shown(self: Money) -> str:
+        """Format the amount with the round's currency code instead of the yuan sign."""
         return f"{Money.__str__(self).replace('¥', '')} {currency}"
 
     return type(f"Money{currency}", (Money,), {"__str__": shown, "__slots__": ()})

@@ -126,6 +126,7 @@ def of_cycle(cycle_id: int) -> Sequence[Round]:
 
 @built_once
 def _select_of_cycle(cycle_id: int) -> Select[Round]:
+    """Build the query for a cycle's rounds in order."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     return query.where(SubjectRow.cycle_id == cycle_id).order_by(Round.number)
 
@@ -137,6 +138,7 @@ def of_place(place_id: int, *states: str) -> Sequence[Round]:
 
 @built_once
 def _of_place(place_id: int, states: Sequence[str]) -> Select[Round]:
+    """Build the query for a community's non-imported rounds in the given states, newest first."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(SubjectRow.place_id == place_id, Round.state.in_(states), Round.imported.is_(False))
     return query.order_by(Round.id.desc())
@@ -174,6 +176,7 @@ def projects(round_id: int) -> Sequence[RoundProject]:
 
 @built_once
 def _select_projects(round_id: int) -> Select[RoundProject]:
+    """Build the query for a round's projects in ballot order."""
     query = select(RoundProject).where(RoundProject.round_id == round_id)
     return query.order_by(RoundProject.place)
 
@@ -246,6 +249,7 @@ def result(round_id: int) -> Sequence[ResultRow]:
 
 @built_once
 def _result(round_id: int) -> Executable:
+    """Build the query for a round's projects with their tallies and allocations, in result order."""
     return (
         select(RoundProject, Tally, Allocation)
         .outerjoin(Tally, Tally.project_id == RoundProject.id)
@@ -285,6 +289,7 @@ def resolved(proposal_id: int) -> tuple[RoundProject, Allocation] | None:
 
 @built_once
 def _select_resolved(proposal_id: int) -> Select[RoundProject, Allocation]:
+    """Build the query for a proposal's ballot entry and allocation in its latest counted round."""
     query = (
         select(RoundProject, Allocation)
         .join(Round, Round.id == RoundProject.round_id)
@@ -303,6 +308,7 @@ def on_ballot_of(proposal_id: int) -> tuple[ResultRow, Round] | None:
 
 @built_once
 def _on_ballot_of(proposal_id: int) -> Executable:
+    """Build the query for a proposal's latest round, with its ballot entry, tally and allocation."""
     query = (
         select(RoundProject, Tally, Allocation, Round)
         .join(Round, Round.id == RoundProject.round_id)
@@ -321,6 +327,7 @@ def notice_of(round_id: int) -> Notice | None:
 
 @built_once
 def _notice_of(round_id: int) -> Select[Notice]:
+    """Build the query for a round's latest result notice (D3)."""
     query = select(Notice).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
     query = query.where(NoticeSubject.subject_id == round_id, Notice.kind == "D3")
     return query.order_by(Notice.id.desc()).limit(1)
@@ -333,6 +340,7 @@ def noticed_by(proposal_id: int, notice_id: int) -> int | None:
 
 @built_once
 def _select_noticed_by(proposal_id: int, notice_id: int) -> Select[int]:
+    """Build the query for the id of the proposal's latest round that had a notice by the time of `notice_id`."""
     return (
         select(func.max(RoundProject.round_id))
         .join(NoticeSubject, NoticeSubject.subject_id == RoundProject.round_id)
@@ -386,6 +394,7 @@ def need_not_vote(round_id: int, entries: Sequence[int]) -> set[int]:
 
 @built_once
 def _select_need_not_vote(round_id: int, entries: Sequence[int]) -> Select[*tuple[Any, ...]]:
+    """Build the query for those of the roll entries that may vote in the round and have no vote recorded yet."""
     own = select(RoundVoter.entry_id, RoundVoter.entry_id.label("voter")).where(
         RoundVoter.round_id == round_id, RoundVoter.entry_id.in_(entries)
     )

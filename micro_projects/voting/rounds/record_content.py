@@ -63,6 +63,7 @@ def ballot(text: str) -> Ballot:
 
 
 def _value(content: Content) -> dict[str, Any]:
+    """Convert a ballot's content to a JSON-ready dict, with points as exact strings."""
     value: dict[str, Any] = {"choices": list(content.ballot.projects)}
     if content.ballot.points:
         value["points"] = [str(Fraction(n)) for n in content.ballot.points]
@@ -72,9 +73,11 @@ def _value(content: Content) -> dict[str, Any]:
 
 
 def _content(value: Any) -> Content:
+    """Rebuild a ballot's content from its parsed JSON."""
     points = tuple(_number(n) for n in value.get("points", ()))
     return Content(Ballot(tuple(value["choices"]), points), value.get("receipt", ""))
 
 
 def _number(text: str) -> int | Fraction:
+    """Parse a fraction or decimal string exactly."""
     return Fraction(text) if "/" in text else exact(text)

@@ -49,6 +49,7 @@ def still(round_: Round, ahead: Roots | None) -> Roots:
 
 
 def _salts(round_id: int) -> Salts:
+    """Return the salts of a round's roll marks and of its sealed ballots, each in roll entry order."""
     marks = select(RollMark.salt).where(RollMark.round_id == round_id).order_by(RollMark.entry_id)
     ballots = select(SealedBallot.salt).where(SealedBallot.round_id == round_id)
     db.session.flush()

@@ -136,6 +136,7 @@ def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: da
 def _record(
     by: Actor, round_: Round, sample: MarkSample, asked: MarkAsked, given: str, now: datetime
 ) -> None:
+    """Record a sampled voter's answer; raises `Refused` if they have answered or the sample has been reported."""
     require(sample.reported_at is None, rules.REPORTED)
     require(asked.answer in (None, "unreached"), rules.ANSWERED)
     asked.answer, asked.answered_at, asked.by_id = given, now, by.id

@@ -53,6 +53,7 @@ def samples(code: str) -> Any:
 
 
 def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> Any:
+    """Render a round's audit samples and the form for drawing one; return the page and HTTP status."""
     if round_.unit == "household":
         form.size.label.text = _("抽查户数")
     audits = independence.audits(get_actor_or_none(), round_.path)
@@ -96,6 +97,7 @@ def sample(code: str, number: int) -> Any:
 
 
 def _drawn(round_: Round, number: int, refused: Refused | None = None) -> Response:
+    """Render the auditor's list of voters drawn for a sample, as an uncacheable response."""
     by = get_actor()
     sample_ = sample_actions.for_auditor(by, round_, number)
     page = render_template(
@@ -148,6 +150,7 @@ def asked(code: str) -> Any:
 
 
 def _asked(round_: Round, form: AnswerForm, refused: Refused | None = None) -> Response:
+    """Render the page asking a sampled voter whether they voted, as an uncacheable response."""
     mine = sample_queries.asked_of(round_.id, get_actor().id)
     if round_.unit == "household":
         form.answer.label.text = _("名册上登记您家投过票。是您或者家里人投的吗？")

@@ -114,6 +114,7 @@ def _percent(basis_points: int) -> str:
 
 
 def _side(outcomes: Sequence[Outcome], at: int, shown: _Amounts, voice: Voice) -> Side:
+    """Build the comparison column for the counting rule at index `at`; the first rule is the baseline."""
     one = outcomes[at]
     cast = one.counted.data.cast
     return Side(

@@ -88,6 +88,7 @@ def _page(
     found: simulation_pages.Compared | None,
     refused: Refused | None,
 ) -> Any:
+    """Render the page for comparing counting rules on a chosen round, with the results if there are any."""
     place = places.place(code)
     if form is not None:
         rounds = simulation.choices(cycle.place_id)

@@ -24,6 +24,7 @@ class _Again:
 
     @classmethod
     def of(cls, counted: Count) -> _Again:
+        """Prepare the replay of a count; raises ValueError if its rule is not an Equal Shares rule."""
         trace = counted.allocation.trace
         if trace is None:
             raise ValueError(f"{counted.rule.name} is no rule of equal shares")

@@ -231,6 +231,7 @@ class Lanes:
         return columns[:, None] * len(self.weights) + self.backers[line]
 
     def _pay(self, table: _Table, line: int, columns: Places, each: Floats) -> None:
+        """Charge a project's supporters `each` in the given budget columns, zeroing balances that are surely spent."""
         places = self._places(line, columns)
         money = table.money.take(places)
         something = money > 0

@@ -95,6 +95,7 @@ class Method:
         return not set(backers[one]).isdisjoint(backers[two])
 
     def _course(self, rank: Sequence[int]) -> Raised:
+        """Run Equal Shares with this tie-breaking order, raising the per-voter budget stepwise under Add1."""
         run = self.runs(rank)
         if self.rising:
             return raised(run, *self.starts(), lambda course: self.within(course.projects))
@@ -104,6 +105,7 @@ class Method:
 
     @property
     def _share(self) -> Fraction:
+        """The budget per ballot cast, or zero if there are none."""
         data = self.standing.data
         return Fraction(data.budget, data.cast) if data.cast else Fraction(0)
 
@@ -111,6 +113,7 @@ class Method:
         """Return a function that runs Equal Shares from a per-voter budget, breaking ties by `rank`."""
 
         def run(start: Fraction, lower: SharesRun | None = None, prove: bool = False) -> SharesRun | None:
+            """Run Equal Shares once from the per-voter budget `start`."""
             return self.shares.run(start, rank, lower, prove)
 
         return run
@@ -130,6 +133,7 @@ class Method:
         return spent <= budget or (spent <= budget + over * budget and spent - costs[-1] <= budget)
 
     def _project(self, bought: Bought) -> Project:
+        """Return the project that a purchase refers to."""
         return self.standing.data.projects[bought.project]
 
     def _purchases(self, course: SharesRun) -> list[AllocationStep]:
@@ -187,6 +191,9 @@ class Method:
         return found + [AllocationStep(p.id, "withdrawn", left) for p in data.projects if p.withdrawn]
 
     def _unbought(self, course: SharesRun, project: Project, left: Number) -> AllocationStep:
+        """Return the allocation step for a project that was not bought: unaffordable, or excluded by another
+        project.
+        """
         by = course.excluded.get(self.standing.places[project.id])
         if by is None:
             return AllocationStep(project.id, "unaffordable", left)
@@ -196,6 +203,7 @@ class Method:
 
 
 def _completed(turn: AllocationStep) -> AllocationStep:
+    """Relabel a funded step as funded by the greedy completion; return other steps unchanged."""
     if turn.outcome == "funded":
         return AllocationStep(turn.project, "completed", turn.remaining)
     if turn.outcome == "funded_over":
@@ -233,6 +241,7 @@ def _trace(method: Method, outcome: Outcome) -> Trace:
     costs = [project.cost for project in method.standing.data.projects]
 
     def purchase(bought: Bought) -> Purchase:
+        """Convert an internal purchase record to a `Purchase` in the round's own currency units."""
         cost, price = costs[bought.project], bought.price * unit
         name = method.standing.data.projects[bought.project].id
         rho = price / cost if cost else Fraction(0)

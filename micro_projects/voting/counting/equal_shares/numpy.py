@@ -232,6 +232,7 @@ class _Run(Run):
         return found
 
     def _exact_look(self, project: int, backers: Places, low: float, high: float) -> Look:
+        """Compute a project's price per unit of cost (rho) exactly, with float bounds around it."""
         rest, payers, full = self._divide(project, backers, low, high)
         rho = Fraction(rest, payers * self.denominator * self.costs[project])
         near = float(rho)

@@ -103,6 +103,7 @@ class Trials:
         return None
 
     def _worth_trying(self, choice: Choice) -> Iterator[int]:
+        """Yield the tied alternatives to the chosen project that could lead to different winners."""
         tied = (choice.first, *choice.rest)
         free = {one for one in tied if not any(self.related(one, two) for two in tied if two != one)}
         if choice.first not in free:

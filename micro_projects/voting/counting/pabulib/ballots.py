@@ -121,10 +121,12 @@ def _ballot(table: Table, row: Row, form: Form, named: list[str]) -> Ballot:
 
 
 def _items(cell: str) -> list[str]:
+    """Split a comma-separated cell into its non-empty, stripped items."""
     return [item.strip() for item in cell.split(",") if item.strip()]
 
 
 def _points(line: int, text: str) -> Number:
+    """Parse a points value exactly; raises `Refused` with the line number if it is not a number."""
     try:
         return exact(text)
     except ValueError:

@@ -11,6 +11,7 @@ _NEXT = N_("请改正文件的这一处后重新计票；格式说明见 pabulib
 
 
 def _problem(code: str, why: str) -> Refusal:
+    """Define a 422 refusal for an error in a Pabulib file."""
     return Refusal(f"pb_{code}", why, _NEXT, 422)
 
 

@@ -78,6 +78,7 @@ def _with_empty(ballots: tuple[tuple[Ballot, int], ...], told: Told) -> tuple[tu
 
 
 def _decode(source: bytes) -> tuple[str, list[Note]]:
+    """Decode a file as UTF-16, UTF-8 or GB18030; return the text and warnings. Raises `Refused` if none fits."""
     notes = []
     if source.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         return source.decode("utf-16", "replace"), [note("other_encoding", encoding="UTF-16")]
@@ -158,11 +159,13 @@ def _amount(text: str, line: int, column: str, notes: list[Note]) -> Number:
 
 
 def _official(table: Table, row: Row, column: str) -> Number | None:
+    """Return the published figure in a row's column, or None if the cell is empty."""
     text = table.cell(row, column)
     return _number(text, row.line, column) if text else None
 
 
 def _number(text: str, line: int, column: str) -> Number:
+    """Parse a number exactly; raises `Refused` with its line and column if it is not one."""
     try:
         return exact(text)
     except ValueError:

@@ -61,6 +61,7 @@ class Backing:
 
 
 def _shares(standing: ScoredRound, weights: Rows, backers: Sequence[Rows], voters: Sequence[int]) -> Shares:
+    """Build an Equal Shares backend: NumPy, or plain Python above `MOST_VOTERS` voters."""
     electorate = Electorate.of(standing.data, standing.rule)
     if electorate.voters > MOST_VOTERS:
         listed = tuple(tuple(kinds.tolist()) for kinds in backers)

@@ -124,6 +124,7 @@ class _Recounts:
         )
 
     def _counted(self, data: RoundData) -> Count:
+        """Count hypothetical round data under the same rule, adjusting the minimum score to its turnout."""
         return count(data, replace(self.rule, min_score=self.least(data.cast)), self.ties)
 
 
@@ -138,6 +139,7 @@ def _assignments(reach: Reach) -> int:
 
 
 def _multisets(kinds: int, size: int) -> int:
+    """Return the number of multisets of `size` items drawn from `kinds` kinds."""
     return comb(kinds + size - 1, size) if kinds else int(size == 0)
 
 
@@ -152,6 +154,7 @@ def _sayings(reach: Reach) -> int:
 
 
 def _most_named(reach: Reach) -> int:
+    """Return the largest number of projects that one ballot may name."""
     named = len(reach.choosable)
     return named if reach.allowed.budgeted else min(reach.allowed.most, named)
 
@@ -168,6 +171,7 @@ def _every(reach: Reach) -> Iterator[Assignment]:
 
 
 def _every_saying(reach: Reach) -> Iterator[Ballot]:
+    """Yield every valid non-empty ballot that could be cast in the round."""
     codes = [project.id for project in reach.choosable]
     if reach.data.form == "points":
         yield from _every_points(codes, reach.allowed.points)
@@ -181,7 +185,10 @@ def _every_saying(reach: Reach) -> Iterator[Ballot]:
 
 
 def _every_points(codes: list[str], points: int) -> Iterator[Ballot]:
+    """Yield every non-empty points ballot that distributes at most `points` among the projects."""
+
     def shares(codes: list[str], left: int) -> Iterator[tuple[tuple[str, int], ...]]:
+        """Yield every way to give at most `left` points to `codes`, as (code, points) pairs without zeros."""
         if not codes:
             yield ()
             return
@@ -238,6 +245,7 @@ def _surplus(reach: Reach, against: list[str], for_: str) -> tuple[Ballot, ...]:
         return ()
 
     def weight(ballot: Ballot) -> tuple[Any, ...]:
+        """Return a sort key that puts first the ballots that most favour `against` over `for_`."""
         one = worth(reach.data, ballot)
         does = sum(one.get(code, 0) for code in against) - len(against) * one.get(for_, 0)
         return -does, ballot.projects, ballot.points

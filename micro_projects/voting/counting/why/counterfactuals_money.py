@@ -62,6 +62,7 @@ class Money:
             self._pay(t, who.of[purchase.project], float(purchase.price))
 
     def _pay(self, t: int, rows: Rows, price: float) -> None:
+        """Compute the balances after purchase `t`, charging `rows` the price; near-zero cases are decided exactly."""
         self.has[t + 1], self.gone[t + 1] = self.has[t], self.gone[t]
         self.paid[rows, t] = 1
         left = self.has[t, rows] - price
@@ -73,6 +74,7 @@ class Money:
         self.gone[t + 1, rows] |= out
 
     def _prices_paid(self, t: int, row: int) -> Fraction:
+        """Return the exact sum of the prices of the purchases before `t` that a voter row supported."""
         return sum((self.prices[r] for r in np.flatnonzero(self.paid[row, :t])), Fraction(0))
 
     def _pattern(self, t: int, row: int) -> bytes:
@@ -134,6 +136,7 @@ class Money:
             guess = exact
 
     def _at_least(self, t: int, rows: Rows, has: NDArray[Any], most: Fraction) -> NDArray[np.bool_]:
+        """Return a mask of the rows whose balance before purchase `t` is at least `most`, exact in close cases."""
         limit = float(most)
         near = self.near + NEAR * abs(limit)
         found = has > limit + near
@@ -171,9 +174,11 @@ class Money:
         return rows[: at + 1], taken
 
     def _falling(self, t: int) -> Any:
+        """Return a memoised function giving a voter row's exact balance before purchase `t`, for use as a sort key."""
         known: dict[bytes, Fraction] = {}
 
         def value(row: int) -> Fraction:
+            """Return a voter row's exact balance, cached by its pattern of purchases."""
             pattern = self._pattern(t, row)
             if pattern not in known:
                 known[pattern] = self.exact(t, row)

@@ -101,11 +101,13 @@ class SharesCount:
 
     @cached_property
     def _as_it_was(self) -> Run:
+        """Return the original count as a run that can answer what-if questions."""
         trace = self.trace
         rest = None if trace.completion is None else self._what_if(trace.completion)
         return Run(self.money, SharesWhatIf(self.standing, self.money, trace.purchases), rest)
 
     def _what_if(self, completion: Completion) -> WhatIf:
+        """Build the what-if analysis of the greedy completion phase."""
         return WhatIf(self.standing, completion.terms, completion.contest, completion.purses, choosing=True)
 
     def _completed(self, standing: ScoredRound, purchases: tuple[Purchase, ...]) -> WhatIf:
@@ -145,6 +147,9 @@ class SharesCount:
         return self._again(standing, self._backing.also_chosen(project.id, rows, times), project, voters)
 
     def _again(self, standing: ScoredRound, shares: Shares, project: Project, more: int = 0) -> Recount:
+        """Recount a modified round and report whether `project` is funded, at which per-voter budget and any
+        excess.
+        """
         self._between()
         ties = standing.ties
         if ties.rule == "lot" and project.id not in ties.lot:  # It loses any draw that was not held.
@@ -163,6 +168,7 @@ class SharesCount:
 
 
 def _over(standing: ScoredRound, beyond: Sequence[int] | None, project: Project) -> Number:
+    """Return by how much the projects in `beyond` exceed the budget limit, or 0 if `project` is not among them."""
     if beyond is None or standing.places[project.id] not in beyond:
         return 0
     budget = standing.data.budget
@@ -227,10 +233,12 @@ def _confirmed_cost(asked: SharesCount, project: Project, near: Number | None, f
     low, high = (own, beyond) if funded else (0, min(own, beyond))
 
     def holds(steps: int) -> tuple[bool, Recount]:
+        """Recount with the project costing `steps` cost steps; return whether it is funded, and the recount."""
         again = asked.at_cost(project, steps * step)
         return again.funded, again
 
     def suggest(steps: int, again: Recount) -> int:
+        """Suggest the next cost to try, in steps, based on the last recount."""
         # Lower the cost by the excess, so that the same outcome is affordable.
         if not again.funded and again.over:
             return steps - ceil(again.over / step)
@@ -248,6 +256,7 @@ def _confirmed_more(asked: SharesCount, project: Project, run: Run) -> int | Non
     everybody = int(asked.who.weights[asked.who.free(project.id)].sum())
 
     def fails(voters: int) -> bool:
+        """Return whether the project is still unfunded with this many extra supporters."""
         return not asked.with_voters(project, run, moment, voters).funded
 
     low, high, near = 0, everybody + 1, least or everybody

@@ -63,6 +63,7 @@ class SharesWhatIf:
                 break
 
             def buys(steps: int, t: int = t) -> bool:
+                """Return whether the project would be bought at purchase `t` if it cost `steps` cost steps."""
                 cost = steps * self._step
                 total, full = self._money.pool(t, rows, weights, self._most_paid(t, cost))
                 return self._wins(t, project, cost, 0, total, full)
@@ -127,6 +128,9 @@ class SharesWhatIf:
             own, own_full = money.pool(t, rows, weights, most)
 
             def fails(voters: int, t: int = t, richest: Rows = richest, most: Fraction | None = most) -> bool:
+                """Return whether the project still loses purchase `t` with this many of the richest other voters
+                added.
+                """
                 taken, times = money.richest(t, richest, voters)
                 total, full = money.pool(t, taken, times, most)
                 return not self._wins(t, project, cost, voters, own + total, own_full or full)  # noqa: B023
@@ -171,6 +175,7 @@ class SharesWhatIf:
 
     @cached_property
     def _falling(self) -> tuple[Rows, NDArray[np.float64]]:
+        """Return the voter rows sorted by descending balance before each purchase, and the sorted balances."""
         order = np.argsort(-self._money.has, axis=1, kind="stable")
         return order, np.take_along_axis(self._money.has, order, axis=1)
 
@@ -212,6 +217,7 @@ class SharesWhatIf:
         return mine < theirs
 
     def _near(self, amount: NDArray[Any]) -> NDArray[Any]:
+        """Return the floating-point tolerance for comparing these amounts."""
         result: NDArray[Any] = NEAR * (amount + float(self._money.start))
         return result
 

@@ -30,6 +30,7 @@ def explain(
 
 
 def _greedy(counted: Count, *_: object) -> dict[str, Explanation]:
+    """Explain each project's outcome under a greedy rule, ignoring the extra arguments of other explainers."""
     return explain_greedy(counted)
 
 

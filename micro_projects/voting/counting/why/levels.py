@@ -140,6 +140,9 @@ class Levels:
         return self._others[project.id]
 
     def _until_bought(self, project: Project) -> Iterator[Known]:
+        """Yield the Add1 levels without `project`: the original ones until it is first bought, then recomputed
+        ones.
+        """
         place = self._standing.places[project.id]
         for known in self._all:
             if place in known.buys[0].projects:
@@ -159,6 +162,7 @@ class Levels:
         return buys.first(buys.projects.index(place)) if place in buys.projects else buys
 
     def _starts(self, standing: ScoredRound) -> Starts:
+        """Build the search over Add1 per-voter budgets for a modified round."""
         return Starts(Method(standing, self._backing.shares(standing), rising=True, completed=False))
 
     def _may_buy(self, known: Known, project: Project, more: int) -> bool:
@@ -214,9 +218,11 @@ class Starts:
 
     @cached_property
     def _lanes(self) -> Lanes | None:
+        """Return the runner for many per-voter budgets at once, or None if the backend does not support it."""
         return Lanes(self._shares, self._rank) if isinstance(self._shares, Shares) else None
 
     def _start(self, raises: int) -> Fraction:
+        """Return the per-voter budget after this many Add1 increments."""
         return self._starts[0] + raises * self._starts[1]
 
     def _rounded(self, raises: Sequence[int]) -> list[float]:

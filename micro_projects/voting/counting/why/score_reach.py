@@ -49,6 +49,9 @@ class Reach:
         self._looks = CLOSE_LOOKS // max(1, len(data.ballots))
 
     def _choosable(self, project: Project) -> bool:
+        """Return whether a valid ballot could name the project: not withdrawn and, if ballots are budgeted,
+        affordable.
+        """
         return not project.withdrawn and not (self.allowed.budgeted and project.cost > self.data.budget)
 
     @cached_property
@@ -58,6 +61,7 @@ class Reach:
 
     @cached_property
     def _most_given(self) -> Number:
+        """The highest score that any one counted ballot gives a single project."""
         return max((max(one.values(), default=0) for one, _, _ in self.given), default=0)
 
     def one_gives(self, project: str) -> Number:
@@ -81,6 +85,7 @@ class Reach:
         return gap > 0 or (gap == 0 and self._ahead_when_equal(first, second))
 
     def _ahead_when_equal(self, first: Project, second: Project) -> bool:
+        """Return whether `first` is certain to win a tie on score against `second` under the tie-breaking rule."""
         lot = self.ties.lot
         if self.ties.rule == "file":
             return self.places[first.id] < self.places[second.id]

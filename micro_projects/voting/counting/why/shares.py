@@ -99,6 +99,9 @@ class _Told:
         return self._spent(plain, project, flow, len(own), own)
 
     def _bought(self, plain: Shares, t: int, own: tuple[Number, ...]) -> Shares:
+        """Return the explanation `plain` completed with the figures of purchase `t`, in which the project was
+        bought.
+        """
         bought = self.trace.purchases[t]
         votes = bought.effective_votes
         return replace(

@@ -68,6 +68,7 @@ def headline(outcomes: Sequence[Outcome], voice: Voice) -> str:
 
 
 def _some(projects: Sequence[str], voice: Voice) -> str:
+    """Format a list of project names, shortening it to `SHOWN` names and a count if it is longer."""
     if len(projects) <= SHOWN:
         return voice.list(projects)
     return voice.say(MANY, some=voice.list(projects[:SHOWN]), count=str(len(projects)))

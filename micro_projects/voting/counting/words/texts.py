@@ -150,6 +150,7 @@ def _facts(plain: Explanation, voice: Voice) -> dict[str, str]:
 
 
 def _tie(plain: Explanation, voice: Voice) -> list[str]:
+    """Return the sentence on the project's tie and how it was broken, or an empty list if it had none."""
     if not plain.tied_with:
         return []
     words = TIE_OPEN if plain.tie_open else TIE_DECIDED if plain.tie_decided else TIED
@@ -160,6 +161,7 @@ def _tie(plain: Explanation, voice: Voice) -> list[str]:
 
 
 def _above(plain: Explanation, voice: Voice) -> list[str]:
+    """Return the sentence naming the projects ranked above an unfunded one, or an empty list."""
     if plain.funded or not plain.above:
         return []
     return [voice.say(ABOVE, projects=voice.list(plain.above))]
@@ -179,6 +181,7 @@ def _otherwise(plain: Explanation, voice: Voice) -> list[str]:
     lower = highest is not None
 
     def say(words: str) -> str:
+        """Render a message with the explanation's figures, using its variant for figures found by search."""
         return voice.say(AS_FOUND.get(words, words) if plain.searched else words, **facts)
 
     if plain.funded:
