@@ -164,7 +164,7 @@ def next_statement(waiting: Iterable[Heard], skipped: Collection[int] = ()) -> H
     turn = {number: at for at, number in enumerate(skipped, 1)}
 
     def key(one: Heard) -> tuple[int, int, float, int]:
-        """Return a statement's sort key: its `turn` rank, then fewest answers, then most divisive."""
+        """Return a statement's sort key: skipped ones last, then fewest answers, then most divisive."""
         answers = one.agree + one.disagree + one.passed
         return (
             turn.get(one.number, 0),

@@ -76,7 +76,7 @@ def _require_one(typed: str) -> None:
 
 
 def _is_dated(typed: str) -> bool:
-    """Return whether the normalised invoice number contains a hyphen and matches the date-like pattern `_DATED`."""
+    """Return whether the invoice number is a date and serial number, such as 20260302-00000001."""
     number = payment_rules.invoice_number(typed)
     return "-" in number and _DATED.fullmatch(number) is not None
 

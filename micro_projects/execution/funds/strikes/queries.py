@@ -254,7 +254,7 @@ def obstacle(cycle: Cycle, typed: Typed) -> Refused | None:
 
 
 def _is_shared(posting: Posting) -> bool:
-    """Return whether a later, unreversed posting of a `SHARING` type exists for the same subject."""
+    """Return whether a later, unreversed posting has committed or refunded the same project's money."""
     later = select(Posting.id).where(Posting.subject_id == posting.subject_id, Posting.id > posting.id)
     return (
         db.session.scalar(later.where(Posting.act.in_(rules.SHARING), is_not_reversed()).limit(1)) is not None
