@@ -176,6 +176,7 @@ def _nodes(leaves: list[bytes]) -> Iterator[tuple[int, int, bytes]]:
 
 
 def _parts(session: Session, log: Log, first: int, last: int) -> Parts:
+    """Load the parts of a log's entries from index `first` to `last`, by index and name."""
     found: Parts = defaultdict(dict)
     within = (ContentPart.log_id == log.id, ContentPart.index >= first, ContentPart.index <= last)
     for part in session.scalars(select(ContentPart).where(*within)):
@@ -184,6 +185,7 @@ def _parts(session: Session, log: Log, first: int, last: int) -> Parts:
 
 
 def _content(log: Log, entry: LogEntry, parts: Mapping[str, ContentPart]) -> Iterator[Finding]:
+    """Yield a finding for each mismatch between an entry's hashed JSON and its manifest, columns and parts."""
     where = f"log {log.code}: entry {entry.index}"
     fields: Any = canonical.load(entry.entry)
     if fields["content"] != f"sha256:{hashlib.sha256(entry.manifest).hexdigest()}" or (

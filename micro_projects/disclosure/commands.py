@@ -125,6 +125,7 @@ def ask_witness(address: str) -> None:
 
 
 def _head() -> Head:
+    """Return the current log's status. Raises `Refused` if there is no log yet."""
     return require_found(log_queries.head(), refusals.NO_LOG_YET)
 
 

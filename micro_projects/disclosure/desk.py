@@ -47,6 +47,7 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _redaction(row: Redaction, actor: Actor) -> DeskItem:
+    """Return the task list item for confirming a redaction or deciding its appeal."""
     args = {"code": row.code}
     if row.state != "requested":
         what = N_("裁决对遮盖%(code)s的申诉")
@@ -63,6 +64,7 @@ OTHER_DECIDES = N_("由没有参与的专员裁决")
 
 
 def _objection(mine: Mine) -> DeskItem:
+    """Return the task list item for a person's part in an objection."""
     one = mine.objection
     what = OBJECTIONS[mine.part, one.state]
     waits = mine.part == "objector" and one.state in ("received", "acknowledged")
@@ -71,6 +73,7 @@ def _objection(mine: Mine) -> DeskItem:
 
 
 def _board(one: AtBoard, now: datetime) -> DeskItem:
+    """Return the task list item for a worker's notice board or letter box task."""
     notice = one.notice
     args = {"code": notice.code}
     if one.what == "look":
@@ -92,6 +95,7 @@ def _by_number(lots: Sequence[Lot]) -> Iterable[Lot]:
 
 
 def _lot(lot: Lot, now: datetime) -> DeskItem:
+    """Return the task list item for entering a random draw's public number."""
     return DeskItem(
         N_("录入公开抽签的号码：%(source)s"),
         "notices.lot",

@@ -43,6 +43,7 @@ def at_board(actor: Actor, now: datetime) -> Sequence[AtBoard]:
 
 @built_once
 def _at_board(actor: Actor, now: datetime) -> Executable:
+    """Build the query for (notice, task) of a worker's notice board and letter box tasks."""
     waiting = exists().where(NoticeSubject.notice_id == Notice.id, NoticeSubject.released_at.is_(None))
     theirs = select(Place.id).where(in_or_below(Place.path, actor.paths("worker")))
     to_post = (Notice.ends_at > now) & ~down_queries.hangs()
@@ -87,6 +88,7 @@ def lots_without_number(actor: Actor) -> Sequence[Lot]:
 
 @built_once
 def _lots_without_number(actor: Actor) -> Executable:
+    """Build the query for the draws whose public number the actor can enter."""
     query = select(Lot).where(
         in_or_below(Lot.path, actor.paths(*ENTER_NUMBERS)),
         Lot.drawn_at.is_(None),

@@ -74,6 +74,7 @@ class _Asking:
 
 
 def _asking() -> _Asking:
+    """Return this application's queue of handlers to check for conflicts of interest."""
     asking: _Asking = current_app.extensions.setdefault("handlers_asked", _Asking())
     return asking
 
@@ -106,12 +107,14 @@ def lapse(due: Due, now: datetime) -> None:
 
 
 def _each(objections: Sequence[Objection]) -> Iterator[Due]:
+    """Yield a job item for each objection, keyed by its id and deadline."""
     for one in objections:
         assert one.due_at is not None
         yield Due(f"{one.id}:{one.due_at.isoformat()}", one.due_at)
 
 
 def _objection(due: Due) -> Objection:
+    """Load the objection that a job item refers to."""
     return db.session.get_one(Objection, int(due.key.split(":")[0]))
 
 

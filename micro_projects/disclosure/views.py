@@ -140,6 +140,7 @@ def report(code: str) -> Any:
 
 
 def _kept(form: ReportPosted, one: Any, at: Any) -> int | None:
+    """Attach the form's uploaded photo to the notice's owner; return its file id, or None if there is none."""
     prepared = form.photo.prepared
     if prepared is None:
         return None
@@ -151,6 +152,7 @@ def _kept(form: ReportPosted, one: Any, at: Any) -> int | None:
 
 
 def _report_page(one: Any, form: ReportPosted, refused: Refused | None = None) -> str:
+    """Render the posting report form for a notice. Raises `Refused` without permission."""
     require(may(get_actor(), "notice.report_posted", one.place_id, one.path), NOT_ALLOWED)
     extra = format_refusal_lines(refused)
     return render_template(

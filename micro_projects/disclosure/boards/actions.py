@@ -75,6 +75,7 @@ def look(by: Actor, notice: Notice, hung: Hung, down: bool, now: datetime) -> No
 
 
 def _found(by: Actor, notice: Notice, hung: Hung, first: SheetDown, now: datetime) -> None:
+    """Confirm the damage report `first`, close the other pending ones and publish that the copy is down."""
     for one in (*queries.hints(hung.report.id), first):
         one.seen_by, one.seen_at, one.found = by.id, now, one is first
     db.session.add(first)
@@ -94,5 +95,6 @@ def _found(by: Actor, notice: Notice, hung: Hung, first: SheetDown, now: datetim
 
 
 def _ref(notice: Notice) -> Subject:
+    """Return a reference to the cycle or project that a notice is filed under."""
     entry = notices.entry_of(notice)
     return Subject(entry.subject_kind or "", entry.subject_id or 0)

@@ -32,6 +32,7 @@ def hinted() -> ColumnElement[bool]:
 
 
 def _found() -> ColumnElement[bool]:
+    """Return the SQL condition that a `PostingReport`'s copy was confirmed missing or damaged."""
     return exists().where(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(True))
 
 
@@ -95,6 +96,7 @@ def boards(place_id: int) -> Sequence[str]:
 
 @built_once
 def _select_boards(place_id: int) -> Select[str]:
+    """Build the query for an area's recently used board names."""
     return (
         select(PostingReport.board)
         .join(Notice, Notice.id == PostingReport.notice_id)

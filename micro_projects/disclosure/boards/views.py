@@ -69,6 +69,7 @@ def hints_shown(report_id: int) -> str:
 
 
 def _hints(report_id: int) -> str:
+    """Return the ids of a copy's pending damage reports as a string, for version hashing."""
     return str([one.id for one in down_queries.hints(report_id)])
 
 
@@ -79,6 +80,7 @@ def _nth(one: Notice, nth: int) -> Hung:
 
 
 def _offered(form: TellDown, every: Any) -> TellDown:
+    """Fill the form's choices with the copies still posted and the damage types, and return it."""
     form.sheet.choices = [
         SelectChoice(str(nth), hung.report.board) for nth, hung in enumerate(every, 1) if hung.found is None
     ]
@@ -89,6 +91,7 @@ def _offered(form: TellDown, every: Any) -> TellDown:
 
 
 def _page(one: Notice, form: TellDown, refused: Refused | None = None) -> str:
+    """Render the form for reporting a missing or damaged notice, with any error."""
     return render_template(
         "disclosure/down.html",
         notice=one,

@@ -114,11 +114,13 @@ def page_hash() -> str:
 
 
 def _script_block() -> str:
+    """Return the exact content of the inline script element in `check.html`."""
     return "\n" + script()
 
 
 @cache
 def _style_block() -> str:
+    """Return the exact content of the inline style element in `check.html`."""
     css = TOP / "static" / "css"
     return (
         "\n"
@@ -128,5 +130,6 @@ def _style_block() -> str:
 
 
 def _source(text: str) -> str:
+    """Return the Content-Security-Policy hash source for inline `text`."""
     digest = hashlib.sha256(text.encode()).digest()
     return f"'sha256-{b64encode(digest).decode()}'"

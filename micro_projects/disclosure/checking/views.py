@@ -52,6 +52,7 @@ def witnesses(log: str) -> Any:
 
 
 def _readable(answer: Response) -> Response:
+    """Add CORS and ETag revalidation headers to the response and return it."""
     answer.headers["Access-Control-Allow-Origin"] = "*"
     answer.headers["Cache-Control"] = "public, no-cache"
     answer.add_etag()

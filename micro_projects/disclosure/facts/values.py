@@ -86,12 +86,14 @@ def format_fact(key: str, value: Any, at: Where = NOWHERE) -> FormattedFact:
 
 
 def _number(key: str, value: int) -> str:
+    """Format a non-money integer as a percentage, tenths or a plain number, according to its key."""
     if key in SHARES:
         return f"{value / 100:g}%"
     return f"{value / 10:.1f}" if key in TENTHS else str(value)
 
 
 def _written(key: str, value: str, at: Where) -> FormattedFact:
+    """Format a string fact as a redaction placeholder, label, prose, hash, code, time or date."""
     if isinstance(value, Withheld):
         return FormattedFact(_("（已依法遮盖）"))
     if word := disclosure_codes.word(key, value, at.kind):

@@ -105,6 +105,7 @@ def block(
 
 
 def _versions_of(facts: Mapping[str, Any]) -> str:
+    """Return the proposal's code if the facts quote a version of its text, otherwise an empty string."""
     code = facts.get("proposal")
     return code if isinstance(code, str) and "version" in facts and "text" in facts else ""
 
@@ -142,6 +143,7 @@ def with_titles(facts: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _nothing(value: Any) -> bool:
+    """Return whether a fact is empty and should be omitted. Redacted values do not count as empty."""
     return not isinstance(value, Withheld) and value in (None, "", [], {})
 
 
@@ -164,6 +166,7 @@ LAST = ("version", "text_hash", "frozen_hash", "pack_hash", "population", "log_r
 
 
 def _order(key: str, at: Where) -> tuple[int, str]:
+    """Return the display sort key of a fact key in context `at`."""
     columns = COLUMNS.get(at.named, ())
     if key in columns:
         return columns.index(key) - len(columns), key
@@ -182,6 +185,7 @@ def _flat(key: str, value: Any, at: Where) -> str:
 
 
 def _begun(key: str, values: list[Any], at: Where) -> str:
+    """Format a list on one line, giving only its start and length if it is longer than `LONG`."""
     if len(values) <= LONG:
         return _flat(key, values, at)
     first = _flat(key, values[:BEGINNING], at)
@@ -191,6 +195,7 @@ def _begun(key: str, values: list[Any], at: Where) -> str:
 
 
 def _named(key: str, value: Mapping[str, Any], at: Where) -> Block:
+    """Format the nested dict under `key` as a titled block."""
     if key in MAPS or key in BOOLEANS:
         lines = [(_own_key(key, k, at), _of_map(key, v, at)) for k, v in sorted(value.items())]
         return Block(label(key), lines)
@@ -207,6 +212,7 @@ def _own_key(key: str, own: str, at: Where) -> str:
 
 
 def _of_map(key: str, value: Any, at: Where) -> FormattedFact:
+    """Format one value of the dict under `key`, which is keyed by code or date."""
     if isinstance(value, bool) and key in BOOLEANS:
         return FormattedFact(_(BOOLEANS[key][0 if value else 1]))
     return format_fact("fen" if key in MONEY else key, value, at)
@@ -220,6 +226,7 @@ def _listed(
     inner: list[Block],
     short: bool,
 ) -> None:
+    """Format a list of dicts, appending one table to `tables` if they are flat or one block each to `inner`."""
     if all(not isinstance(v, dict | list) for row in rows for v in row.values()):
         tables.append(table(key, rows, at))
         return
@@ -243,11 +250,13 @@ def table(key: str, rows: Sequence[Mapping[str, Any]], at: Where = NOWHERE) -> T
 
 
 def _counts(key: str, rows: Sequence[Mapping[str, Any]]) -> bool:
+    """Return whether the column `key` has values and they are all integers."""
     values = [row[key] for row in rows if row.get(key) is not None]
     return bool(values) and all(type(value) is int for value in values)
 
 
 def _cell(key: str, value: Any, at: Where = NOWHERE) -> FormattedFact | None:
+    """Format a table cell, or return None if the value is empty."""
     return None if _nothing(value) else format_fact(key, value, at)
 
 
@@ -274,6 +283,7 @@ _COLUMNS = (
 
 
 def _glance(row: Mapping[str, Any]) -> list[FormattedFact | None]:
+    """Return one proposal's cells for the summary table, in `_COLUMNS` order."""
     text = row["text"] if isinstance(row.get("text"), dict) else {}
     amount = row.get("price") or row.get("estimate") or text.get("estimate")
     why = _("：").join(format_fact(k, row[k]).text for k in ("ground", "reason") if row.get(k))
@@ -288,6 +298,7 @@ def _glance(row: Mapping[str, Any]) -> list[FormattedFact | None]:
 
 
 def _votes(vote: Any) -> FormattedFact | None:
+    """Format a council vote's yes, no and abstain counts, or return None if they are missing."""
     if not isinstance(vote, dict) or not all(isinstance(vote.get(k), int) for k in ("yes", "no", "abstain")):
         return None
     return FormattedFact(

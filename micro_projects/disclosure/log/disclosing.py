@@ -134,6 +134,7 @@ def disclose(
 
 
 def _place_code(place_id: int) -> str:
+    """Return an area's code, cached while log writes are batched."""
     known = run.places if (run := _run.get()) is not None else {}
     if place_id not in known:
         known[place_id] = db.session.scalars(*_code_of(place_id)).one()
@@ -141,6 +142,7 @@ def _place_code(place_id: int) -> str:
 
 
 def _outage_before(at: datetime) -> Outage | None:
+    """Return the significant outage in the day before `at`, or None; cached while log writes are batched."""
     known = run.outages if (run := _run.get()) is not None else {}
     if at not in known:
         known[at] = lateness.outage_before(at)
@@ -149,10 +151,12 @@ def _outage_before(at: datetime) -> Outage | None:
 
 @built_once
 def _code_of(place_id: int) -> Select[str]:
+    """Build the query for an area's code."""
     return select(Place.code).where(Place.id == place_id)
 
 
 def _write(row: LogEntry, salted: Salted) -> None:
+    """Append an entry and its parts to the log, or to the current batch if there is one."""
     if (run := _run.get()) is not None:
         run.put(row, salted)
         if row.kind.startswith("notice."):  # the notice row is about to reference this entry
@@ -186,6 +190,7 @@ Salted = dict[str, tuple[str, bytes, bytes]]
 def _salted(
     sentence: Sentence, facts: Mapping[str, Any], attachments: Mapping[str, tuple[str, bytes]]
 ) -> Salted:
+    """Split an entry's summary, facts, marked texts and attachments into parts, each with a new random salt."""
     plain, own = own_parts.take_apart(facts)
     parts = {
         "text": ("text/plain", sentence.chinese().encode()),
@@ -197,6 +202,7 @@ def _salted(
 
 
 def _manifest(salted: Salted) -> bytes:
+    """Return the canonical JSON manifest that lists each part's name, media type, size and salted hash."""
     parts: list[canonical.Value] = [
         {"hash": part_hash(salt, body).hex(), "media": media, "name": name, "size": len(body)}
         for name, (media, salt, body) in sorted(salted.items())
@@ -243,6 +249,7 @@ def append(log: Log, entry: LogEntry) -> None:
 
 @built_once
 def _grown(log_id: int) -> ReturningUpdate[int]:
+    """Build the statement that increments a log's size and returns the new value."""
     log = cast(Table, Log.__table__)
     return update(log).where(log.c.id == log_id).values(size=log.c.size + 1).returning(log.c.size)
 
@@ -259,6 +266,7 @@ def reader(log_id: int) -> merkle.Read:
 
 @built_once
 def _node(log_id: int, level: int, index: int) -> Select[bytes]:
+    """Build the query for the hash of one stored Merkle node."""
     return select(LogNode.hash).where(
         LogNode.log_id == log_id, LogNode.level == level, LogNode.index == index
     )

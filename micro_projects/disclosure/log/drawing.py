@@ -82,11 +82,13 @@ def ordered(lot: Lot) -> Ordered:
 
 
 def _sizes(ids: Sequence[int]) -> dict[int, int]:
+    """Return the number of `LotPlace` rows of each draw that has any, by draw id."""
     query = select(LotPlace.lot_id, func.count()).where(LotPlace.lot_id.in_(ids)).group_by(LotPlace.lot_id)
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def _rank(lot: Lot, drawn: Ordered, start: int, end: int) -> None:
+    """Store the ranks of the entrants at positions `start` to `end` in the drawn order."""
     ranks = list(enumerate(drawn.draw.order[start:end], start + 1))
     if drawn.unwritten:
         rows = sorted((lot.id, code, drawn.members[at - 1], at) for at, code in ranks)
@@ -137,6 +139,7 @@ def _waiting(now: datetime) -> Iterator[Due]:
 
 
 def _of(due: Due) -> tuple[Lot, int]:
+    """Return the draw that a job item refers to and the number of ranks already written."""
     lot_id, ranked = map(int, due.key.split(":"))
     return db.session.get_one(Lot, lot_id), ranked
 
@@ -155,6 +158,7 @@ def _ahead(due: Due) -> Ordered:
 
 
 def _go_on(due: Due, now: datetime, drawn: Ordered) -> None:
+    """Write a draw's next batch of ranks, or complete the draw if all are written."""
     lot, ranked = _of(due)
     if ranked < len(drawn.members):
         _rank(lot, drawn, ranked, ranked + RANKS)

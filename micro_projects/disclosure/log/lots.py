@@ -127,6 +127,7 @@ def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
 
 
 def _may_replace(by: Actor, lot: Lot, now: datetime) -> bool:
+    """Return whether the actor may overwrite a draw's first number: they entered it, or its author has left."""
     assert lot.first_entered_by is not None
     if lot.first_entered_by == by.id:
         return True

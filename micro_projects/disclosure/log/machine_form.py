@@ -42,6 +42,7 @@ def form(log: str, entry: LogEntry, parts: Parts, folder: str = "parts") -> byte
 
 
 def _part(part: ContentPart, line: Mapping[str, Any], folder: str) -> dict[str, Any]:
+    """Return a part's JSON form: media type, size, salt, and its text or file path."""
     assert part.salt is not None and part.body is not None
     told = {"media": line["media"], "size": line["size"], "salt": part.salt.hex()}
     if is_text(part):

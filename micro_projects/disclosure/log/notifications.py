@@ -143,4 +143,5 @@ def ended(people: Iterable[int], objection: str, about: str, outcome: str, now: 
 
 
 def _of(notice: Notice) -> str:
+    """Return the URL path of a notice's page."""
     return f"/notices/{notice.code}"

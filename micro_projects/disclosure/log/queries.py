@@ -38,6 +38,7 @@ def notice(code: str) -> Notice:
 
 @built_once
 def _select_notice(code: str) -> Select[Notice]:
+    """Build the query for the notice with this code."""
     return select(Notice).where(Notice.code == code)
 
 
@@ -54,6 +55,7 @@ def newest(subject_id: int, kind: str) -> tuple[Notice, NoticeSubject] | None:
 
 @built_once
 def _newest(subject_id: int, kind: str) -> Select[Notice, NoticeSubject]:
+    """Build the query for a subject's newest notice of `kind` and its hold row."""
     return (
         select(Notice, NoticeSubject)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
@@ -77,6 +79,7 @@ def next_number(owner_code: str, kind: str) -> int:
 
 @built_once
 def _next_number(owner_code: str, kind: str) -> Select[int]:
+    """Build the query for the highest sequence number among an owner's notices of `kind`."""
     return select(func.max(Notice.number)).where(Notice.owner_code == owner_code, Notice.kind == kind)
 
 
@@ -87,6 +90,7 @@ def open_objections(subject_id: int, kind: str) -> int:
 
 @built_once
 def _open_objections(subject_id: int, kind: str) -> Select[int]:
+    """Build the query that counts the open objections holding a subject in notices of `kind`."""
     return (
         select(func.count(func.distinct(Objection.id)))
         .join(Notice, Notice.id == Objection.notice_id)
@@ -110,6 +114,7 @@ def upheld(notice_id: int, subject_id: int) -> bool:
 
 @built_once
 def _upheld(notice_id: int, subject_id: int) -> Select[int]:
+    """Build the query for the id of an upheld objection to the notice that concerns the subject."""
     query = select(Objection.id).where(
         Objection.notice_id == notice_id,
         Objection.state == "upheld",
@@ -130,6 +135,7 @@ def is_releasable(notice_id: int, subject_id: int, now: datetime) -> bool:
 
 @built_once
 def _releasable(notice_id: int, subject_id: int, now: datetime) -> Select[int, int, datetime]:
+    """Build the query that returns a row if this notice's hold on the subject can be released."""
     this = (NoticeSubject.notice_id == notice_id) & (NoticeSubject.subject_id == subject_id)
     return select_releasable(now).where(this)
 
@@ -255,6 +261,7 @@ def subjects(notice_id: int) -> Sequence[InNotice]:
 
 @built_once
 def _subjects(notice_id: int) -> Executable:
+    """Build the query for a notice's subjects, with release times and open objection counts."""
     held = (
         select(func.count())
         .where(Objection.notice_id == notice_id, Objection.holds(NoticeSubject.subject_id))
@@ -305,6 +312,7 @@ def disclosed(now: datetime) -> tuple[int, ...]:
 
 @built_once
 def _disclosed(now: datetime) -> Select[int, int]:
+    """Build the query for (log id, index) of the last entry issued by `now`."""
     query = select(LogEntry.log_id, LogEntry.index).where(LogEntry.issued_at <= now)
     return query.order_by(LogEntry.log_id.desc(), LogEntry.index.desc()).limit(1)
 
@@ -333,6 +341,7 @@ def codes(ids: Sequence[int]) -> dict[int, str]:
 
 @built_once
 def _codes(ids: Sequence[int]) -> Select[int, str]:
+    """Build the query for (id, code) of these subjects."""
     return select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids))
 
 

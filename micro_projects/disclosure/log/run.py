@@ -47,6 +47,7 @@ class Run:
         self._parts += [(self.log_id, entry.index, name, *part) for name, part in parts.items()]
 
     def _read(self, level: int, index: int) -> bytes:
+        """Return a Merkle node's hash from the buffer, or else from the database."""
         return self._nodes.get((level, index)) or self._stored(level, index)
 
     def store(self) -> None:

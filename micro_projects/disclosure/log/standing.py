@@ -105,6 +105,7 @@ def role_ended(holding: RoleHolding, now: datetime) -> None:
 
 
 def _role(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
+    """Publish the start or end of a role as an entry of `kind`, unless the role is in `UNNAMED`."""
     if holding.role in UNNAMED or not has_log():
         return
     place = db.session.get_one(Place, holding.place_id)
@@ -120,6 +121,7 @@ def _role(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
 
 
 def _facts(office: office_queries.Office) -> dict[str, Any]:
+    """Return a role holder's facts for a log entry, with the name marked as redactable."""
     return {
         "from_on": office.from_on.isoformat(),
         "name": mark_person_name(office.name),
@@ -152,6 +154,7 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 
 def _holders(place: Place, paths: list[str], now: datetime) -> None:
+    """Publish the current role holders of the areas at `paths` as an entry for `place`."""
     offices = [one for one in office_queries.offices(paths, now) if one.role not in UNNAMED]
     disclose(
         "people.holders",

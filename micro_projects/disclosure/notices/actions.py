@@ -115,6 +115,7 @@ def _notice(
     calendar: str,
     period: calendar_rules.Period | None,
 ) -> Notice:
+    """Build an unsaved `Notice` row for its log entry and period."""
     return Notice(
         code=code,
         owner_code=owner.code,
@@ -138,6 +139,7 @@ def _notice(
 def _period_facts(
     days: int | None, period: calendar_rules.Period | None, calendar: str
 ) -> dict[str, canonical.Value]:
+    """Return a notice period's calendar version, length, end and release times as log facts."""
     return {
         "calendar": calendar,
         "days": days,
@@ -230,6 +232,7 @@ def shut_gates(notices: Iterable[Notice], subject_ids: Sequence[int]) -> None:
 
 
 def _disclose_release(notice: Notice, subject: Subject, msgid: str, now: datetime) -> None:
+    """Publish that a notice released its hold on `subject`."""
     gate = rules.gate_at(
         notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None
     )
@@ -298,6 +301,7 @@ def _explain_wait(notice: Notice, now: datetime) -> Refused:
 
 
 def _disclose(notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any) -> None:
+    """Publish a log entry of `kind` about a notice, with the message `msgid` and these facts."""
     disclose(
         kind,
         Sentence(msgid, {"notice": notice.code, **facts}),
@@ -311,11 +315,13 @@ def _disclose(notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any
 
 
 def _note(by: Actor, notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any) -> None:
+    """Publish a log entry of `kind` about a notice and record the action in the audit trail."""
     _disclose(notice, kind, msgid, now, **facts)
     journal.write_audit_entry(by, kind, _owner(notice), now, notice=notice.code)
 
 
 def _owner(notice: Notice) -> Subject:
+    """Return a reference to the cycle or project that a notice is filed under."""
     entry = queries.entry_of(notice)
     assert entry.subject_kind is not None and entry.subject_id is not None
     return Subject(entry.subject_kind, entry.subject_id)

@@ -69,6 +69,7 @@ def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str 
 
 
 def _text(parts: dict[str, ContentPart]) -> str | None:
+    """Return the summary text from an entry's parts, or None if it is redacted."""
     part = parts.get("text")
     return part.body.decode() if part is not None and part.body is not None else None
 
@@ -82,6 +83,7 @@ def _lines(facts: dict[str, Any] | None, kind: str) -> dict[str, str]:
 
 
 def _gather(block: Block, way: str, made: dict[str, str]) -> None:
+    """Add a block's formatted values to `made`, keyed by label path under the prefix `way`."""
     for label, shown in (*block.lines, *block.prose):
         made[f"{way}{label}"] = shown.text
     for table in block.tables:

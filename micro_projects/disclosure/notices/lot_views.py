@@ -59,6 +59,7 @@ def _shown(codes: Sequence[tuple[str, int | None]], asked: str) -> paging.Page[t
 
 
 def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
+    """Render a random draw's page with its number form and any error."""
     page, at = page_queries.lot_page(code), now()
     one, codes, by = page.lot, page_queries.lot_codes(page.lot.id), get_actor_or_none()
     drawn = [c for c, rank in codes if rank is not None]

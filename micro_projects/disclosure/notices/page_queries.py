@@ -74,6 +74,7 @@ def posted(code: str) -> Posted:
 
 @built_once
 def _posted(code: str) -> Executable:
+    """Build the query for a notice with its entry, log, area, PDF sizes, cycle and outage flag."""
     size = cast(func.coalesce(func.length(NoticeSheet.pdf), 0), String)
     made = (
         select(func.aggregate_strings(NoticeSheet.form + ":" + size, ","))
@@ -100,6 +101,7 @@ def parts(entry: LogEntry) -> dict[str, ContentPart]:
 
 @built_once
 def _parts(log_id: int, index: int) -> Select[ContentPart]:
+    """Build the query for a log entry's parts, sorted by name."""
     query = select(ContentPart).where(ContentPart.log_id == log_id, ContentPart.index == index)
     return query.order_by(ContentPart.name)
 
@@ -147,6 +149,7 @@ def reports(notice_id: int) -> Sequence[Report]:
 
 @built_once
 def _reports(notice_id: int) -> Executable:
+    """Build the query for a notice's posting reports with their photos, reporters and damage reports."""
     query = (
         select(PostingReport, File, Person.public_name, SheetDown, down_queries.unlooked())
         .join(Person, Person.id == PostingReport.by_id)
@@ -174,6 +177,7 @@ def siblings(notice: Notice) -> Sequence[Sibling]:
 
 @built_once
 def _siblings(owner_code: str, kind: str) -> Executable:
+    """Build the query for an owner's notices of `kind`, in sequence order."""
     return (
         select(Notice.code, Notice.number, Notice.posted_at, Notice.log_index, LogEntry.supersedes)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
@@ -203,6 +207,7 @@ def listed(path: str, now: datetime, after: tuple[int, int] | None, limit: int) 
 
 @built_once
 def _listed(path: str, now: datetime, last_rank: int, last_id: int, limit: int) -> Executable:
+    """Build the query for a page of an area's notices after the cursor (`last_rank`, `last_id`)."""
     rank = case((Notice.ends_at > now, 0), else_=1)
     open_ones = (
         select(func.count())
@@ -228,6 +233,7 @@ def log(code: str) -> Log:
 
 @built_once
 def _log(code: str) -> Select[Log]:
+    """Build the query for the log with this code."""
     return select(Log).where(Log.code == code)
 
 
@@ -247,6 +253,7 @@ def entries(
 
 @built_once
 def _entries(log_id: int, limit: int) -> Select[LogEntry]:
+    """Build the query for a log's newest `limit` entries."""
     return select(LogEntry).where(LogEntry.log_id == log_id).order_by(LogEntry.index.desc()).limit(limit)
 
 
@@ -267,6 +274,7 @@ def leaf(log_code: str, index: int) -> Leaf:
 
 @built_once
 def _leaf(log_code: str, index: int) -> Executable:
+    """Build the query for a log entry with its log, area and notice code."""
     return (
         select(LogEntry, Log, Place, Notice.code)
         .join(Log, Log.id == LogEntry.log_id)
@@ -319,6 +327,7 @@ def lot_page(code: str) -> LotPage:
 
 @built_once
 def _select_lot_page(code: str) -> Select[Lot, Place, str, str, str]:
+    """Build the query for a draw with its area, the two people who entered its number, and its objection."""
     first, second = get_alias(Person, "first"), get_alias(Person, "second")
     return (
         select(Lot, Place, first.public_name, second.public_name, Objection.code)

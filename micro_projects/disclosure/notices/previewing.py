@@ -69,6 +69,7 @@ def shown(would: Sequence[WouldPublish]) -> list[Shown]:
 
 
 def _shown(one: WouldPublish) -> Shown:
+    """Format one prospective log entry for the preview page, omitting the facts of a random draw."""
     first, _dot, rest = one.kind.partition(".")
     drawn = one.kind.startswith(preview.DRAWN)
     facts: dict[str, Any] = {} if drawn else dict(one.facts)
@@ -88,6 +89,7 @@ def _shown(one: WouldPublish) -> Shown:
 
 
 def _paper(name: str, media: str, body: bytes) -> Paper:
+    """Prepare an attachment for preview: text inline, a small image as a data URL, anything else by name."""
     if media == "text/plain":
         return Paper(name, media, text=body.decode())
     if media.startswith("image/") and len(body) <= MOST_PICTURE:

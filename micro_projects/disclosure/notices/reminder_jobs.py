@@ -22,6 +22,7 @@ END, SHEET, BOX, CLOCK = "notice.remind_end", "notice.remind_sheet", "notice.rem
 
 
 def _unsent(job: str, since: Mapping[str, datetime]) -> Iterator[Due]:
+    """Yield a job item for each reminder in `since` (due times by key) that `job` has not yet sent."""
     sent = queries.done(job, since)
     return (Due(key, at) for key, at in since.items() if key not in sent)
 
@@ -101,11 +102,13 @@ def remind_of_clock(due: Due, now: datetime) -> None:
 
 
 def _holds(person_id: int, one: Objection, notice: Notice, now: datetime) -> bool:
+    """Return whether the person is currently entitled to decide the objection."""
     who = people.actor(person_id, now)
     return who is not None and deciding.holds(who, one, notice)
 
 
 def _notice(due: Due) -> Notice:
+    """Load the notice that a job item refers to."""
     return db.session.get_one(Notice, int(due.key.split(":")[0]))
 
 

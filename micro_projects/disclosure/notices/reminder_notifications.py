@@ -63,10 +63,12 @@ def nobody(people: Iterable[int], one: Objection, now: datetime) -> None:
 
 
 def _about(people: Iterable[int], msgid: str, one: Objection, now: datetime, **more: bool) -> None:
+    """Send `people` the reminder `msgid` with an objection's code and deadline."""
     send_notification(
         people, build_message(msgid, code=one.code, due=one.due_at, **more), f"/objections/{one.code}", now
     )
 
 
 def _workers(notice: Notice, now: datetime) -> set[int]:
+    """Return the ids of the community workers responsible for a notice's area."""
     return {h.person_id for h in holders(notice.path, now, ("worker",))}

@@ -115,6 +115,7 @@ def enter_objection(
 
 
 def _moved_on(notice: Notice, about: Subject | None) -> bool:
+    """Return whether it is too late to enter an objection because its subject has gone on to the next step."""
     # no eligible proposals: only the cycle can move on
     if notice.kind == "D1" and not notices.subjects(notice.id):
         return cycles.by_id(notice.cycle_id).state == "ended"
@@ -169,6 +170,7 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
 
 
 def _require_period(notice: Notice, now: datetime) -> None:
+    """Raise `Refused` unless the notice is open to objections at `now`."""
     require(notice.ends_at is not None, rules.NO_PERIOD)
     require(not seems_over(notice, now), DAYS_OWED)
     require(rules.running(notice.posted_at, notice.ends_at, now), rules.PERIOD_OVER, ends=notice.ends_at)
@@ -203,6 +205,7 @@ def _receive(
     received: datetime,
     now: datetime,
 ) -> Objection:
+    """Validate, store, assign and publish a new objection, notify those involved and return it."""
     about = said.subject.id if said.subject else None
     require(about is None or filing_queries.in_notice(notice.id, about), rules.NOT_IN_NOTICE)
     if said.subject and said.subject.kind == rules.WHOLE:

@@ -40,6 +40,7 @@ def subjects(objections: Sequence[Objection]) -> Sequence[SubjectRow]:
 
 @built_once
 def _select_subjects(notice_id: int, named: Sequence[int | None], *, whole: bool) -> Select[SubjectRow]:
+    """Build the query for a notice's subjects in `named`, or all of them if `whole`."""
     return (
         select(SubjectRow).where(SubjectRow.id.in_(_borne(notice_id, named, whole))).order_by(SubjectRow.id)
     )
@@ -56,6 +57,7 @@ def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int
 def _select_took_part(
     notice_id: int, ids: Sequence[int], named: Sequence[int | None], people: Sequence[int], *, whole: bool
 ) -> CompoundSelect[int | None]:
+    """Build the query for those of `people` who acted on the subjects or decided the objections `ids`."""
     acted = (
         select(JournalEntry.person_id)
         .join(
@@ -109,6 +111,7 @@ def set_aside(person_id: int) -> Sequence[Objection]:
 
 @built_once
 def _set_aside(person_id: Any) -> Select[Objection]:
+    """Build the query for a handler's undecided objections in which they have a conflict of interest."""
     return select(Objection).where(Objection.handler_id == person_id, _UNDECIDED, has_part(person_id))
 
 
@@ -182,5 +185,6 @@ def _follows_from_upholding(notice_id: Any) -> ColumnElement[bool]:
 
 
 def _borne(notice_id: int, named: Sequence[int | None], whole: bool) -> Select[int]:
+    """Return a query for the ids of a notice's subjects in `named`, or all of them if `whole`."""
     query = select(NoticeSubject.subject_id).where(NoticeSubject.notice_id == notice_id)
     return query if whole else query.where(NoticeSubject.subject_id.in_(named))

@@ -53,6 +53,7 @@ def corrected_each(notice: Notice, subject_ids: Sequence[int]) -> dict[int, Noti
 
 
 def _upheld_at(notices: Iterable[Notice]) -> set[tuple[int, datetime | None]]:
+    """Return (notice id, decision time) of the factual objections upheld against these notices."""
     query = select(Objection.notice_id, Objection.decided_at).where(
         Objection.notice_id.in_([one.id for one in notices]), Objection.outcome == "fact"
     )

@@ -258,11 +258,13 @@ def has_part(by: Actor, chosen: Sequence[Objection], about: Abouts) -> bool:
 
 
 def _require_sound(notice: Notice, outcome: str, answer: str) -> None:
+    """Raise `Refused` unless the outcome is allowed for this notice kind and the reply is not blank."""
     require(rules.may_uphold_as(notice.kind, outcome), rules.WRONG_OUTCOME)
     require(answer.strip(), rules.NO_ANSWER)
 
 
 def _joined(cast: list[ObjectionVote], agreed: str) -> str:
+    """Join the replies of the panel members who voted for the `agreed` outcome."""
     return "\n\n".join(seat.answer or "" for seat in cast if seat.outcome == agreed)
 
 
@@ -275,6 +277,7 @@ def _close(
     answer: str,
     now: datetime,
 ) -> None:
+    """Record and publish the decision on objections, notify those involved and apply any consequences."""
     _require_sound(notice, outcome, answer)
     for level in sorted({one.level for one in chosen}):
         _record(by, [one for one in chosen if one.level == level], notice, outcome, answer, now)
@@ -338,6 +341,7 @@ def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: 
 
 
 def _set(objections: Sequence[Objection], **values: Any) -> None:
+    """Set columns on several objections with one UPDATE, and on the loaded objects too."""
     those = update(Objection).where(Objection.id.in_([one.id for one in objections]))
     db.session.execute(those.values(values), execution_options={"synchronize_session": False})
     for one in objections:

@@ -24,6 +24,7 @@ def next_number(notice_id: int) -> int:
 
 @built_once
 def _select_next_number(notice_id: int) -> Select[int]:
+    """Build the query for the highest sequence number among a notice's objections."""
     return select(func.max(Objection.number)).where(Objection.notice_id == notice_id)
 
 
@@ -44,6 +45,7 @@ def in_notice(notice_id: int, subject_id: int) -> Subject | None:
 
 @built_once
 def _select_in_notice(notice_id: int, subject_id: int) -> Select[str, int]:
+    """Build the query for a subject's kind and id if the notice lists it."""
     return (
         select(SubjectRow.kind, SubjectRow.id)
         .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
@@ -69,6 +71,7 @@ def filed_since(notice_id: int, person_id: int, since: datetime) -> int:
 
 @built_once
 def _select_filed_since(notice_id: int, person_id: int, since: datetime) -> Select[int]:
+    """Build the query that counts a person's online objections to a notice since `since`."""
     return select(func.count()).where(
         Objection.notice_id == notice_id,
         Objection.person_id == person_id,

@@ -152,6 +152,7 @@ def hand_to(by: Actor, objection: Objection, notice: Notice, found: Found, now: 
 
 
 def _due(objection: Objection, notice: Notice, now: datetime) -> datetime:
+    """Return the deadline, counted from `now`, for acknowledging or deciding an objection."""
     pack = pack_of(notice)
     received = objection.state == "received"
     return places.due_after(now, pack.acknowledge_days if received else pack.decide_days)

@@ -37,6 +37,7 @@ def of_subject(subject_id: int) -> Held:
 
 @built_once
 def _of_subject(subject_id: int) -> Executable:
+    """Build the query for a subject's notices, each joined to the open objections that hold it."""
     holds = and_(Objection.notice_id == Notice.id, Objection.holds(subject_id))
     return (
         select(Notice, Objection)

@@ -86,6 +86,7 @@ def _do(
     within: Callable[[], AbstractContextManager[datetime]],
     do: Callable[[list[Objection], datetime], None],
 ) -> Any:
+    """Apply `do` to the ticked objections in the transaction `within`, then redirect or show the error."""
     ticked = set(request.form.getlist("chosen"))
     waiting = {b.objection.code for b in queries.beside(queries.find(code).objection)}
     if ticked and not ticked & waiting:  # a double submission: all are already decided
@@ -105,6 +106,7 @@ def _do(
 
 
 def _page(code: str, form: Decide, refused: Refused | None = None) -> str:
+    """Render the page for handling several objections. Raises `Refused` unless the user is their sole handler."""
     case = queries.find(code)
     require(deciding.holds(get_actor(), case.objection, case.notice), rules.NOT_HANDLER)
     require(case.objection.office != "panel", rules.PANEL_VOTES)

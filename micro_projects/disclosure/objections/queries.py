@@ -88,6 +88,7 @@ def holders(path: str, now: datetime) -> tuple[list[int], list[int]]:
 
 @built_once
 def _select_holders(ids: Sequence[int]) -> Select[int | None, int]:
+    """Build the query that counts the undecided objections assigned to each of these people."""
     return (
         select(Objection.handler_id, func.count())
         .where(Objection.handler_id.in_(ids), Objection.state.in_(("received", "acknowledged")))
@@ -257,6 +258,7 @@ def of_notice(notice_id: int) -> Sequence[tuple[Objection, SubjectRow | None]]:
 
 @built_once
 def _of_notice(notice_id: int) -> Executable:
+    """Build the query for a notice's objections with their subjects, oldest first."""
     query = select(Objection, SubjectRow).outerjoin(SubjectRow, SubjectRow.id == Objection.subject_id)
     return query.where(Objection.notice_id == notice_id).order_by(Objection.number)
 
@@ -322,6 +324,7 @@ def on_desk(person_id: int, actor: Actor | None = None) -> Sequence[Mine]:
 
 @built_once
 def _on_desk(person_id: int) -> Executable:
+    """Build the query for (objection, part, area path) of the objections on a person's task list."""
     voter = aliased(ObjectionVote)
     asked = and_(
         voter.lot_id == Objection.panel_lot_id, voter.person_id == person_id, voter.voted_at.is_(None)
@@ -347,6 +350,7 @@ def owner_row(notice: Notice) -> SubjectRow:
 
 @built_once
 def _select_owner_row(log_id: int, log_index: int) -> Select[SubjectRow]:
+    """Build the query for the subject of the log entry at this position."""
     return (
         select(SubjectRow)
         .join(LogEntry, LogEntry.subject_id == SubjectRow.id)

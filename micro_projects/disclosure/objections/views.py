@@ -115,6 +115,7 @@ def enter_post(code: str) -> Any:
 
 
 def _offered(form: Object, one: Notice) -> Object:
+    """Fill the form's choices with the procedure and the notice's subjects, and return it."""
     subjects = queries.subjects(one.id)
     titles = page_queries.described(s.subject for s in subjects)
     form.about.choices = [
@@ -126,12 +127,14 @@ def _offered(form: Object, one: Notice) -> Object:
 
 
 def _titled(one: queries.InNotice, described: Described | None) -> str:
+    """Return the label of a notice's subject in the objection form."""
     if one.subject.kind == objection_rules.WHOLE:
         return str(_("%(round)s的整个结果（按办理程序登记，各项都暂缓）", round=one.code))
     return f"{one.code} {described.title}" if described else one.code
 
 
 def _said(form: Object, one: Notice) -> Said:
+    """Return the content of a new objection from the submitted form."""
     about = None
     if form.about.data != PROCEDURE:
         about = filing_queries.by_code_in_notice(one.id, form.about.data)
@@ -139,6 +142,7 @@ def _said(form: Object, one: Notice) -> Said:
 
 
 def _object_page(one: Notice, form: Object, refused: Refused | None = None) -> str:
+    """Render the objection form for a notice: the worker's version if `form` is an `Enter`."""
     entering = isinstance(form, Enter)
     require(not entering or may(get_actor(), "objection.enter", one.place_id, one.path), NOT_ALLOWED)
     if form.about.choices is None:
@@ -167,6 +171,7 @@ def objection(code: str) -> Any:
 
 
 def _page(case: Case, status: int = 200, **more: Any) -> Any:
+    """Render an objection's page for the current user, with `more` as extra context; return (HTML, status)."""
     one, by = case.objection, get_actor_or_none()
     panel = objection_queries.panel(one) if one.panel_lot_id else []
     seat = next((s for s in panel if by and s.person_id == by.person_id), None)
@@ -209,10 +214,12 @@ def _page(case: Case, status: int = 200, **more: Any) -> Any:
 
 
 def _is_handler(by: Actor | None, one: Objection, notice: Notice) -> bool:
+    """Return whether `by` is signed in and is the objection's handler or on its panel."""
     return by is not None and objection_deciding.holds(by, one, notice)
 
 
 def _effect(kind: str, outcome: str, overtaken: bool) -> str | None:
+    """Return the message describing an outcome's consequence for a notice kind, or None if it has none."""
     effect = objection_rules.EFFECTS.get((kind, outcome))
     return objection_rules.OVERTAKEN[kind] if effect and overtaken else effect
 
@@ -230,6 +237,7 @@ def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
 
 
 def _do(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
+    """Apply `step` to an objection in a write transaction, unless its level changed, and redirect to it."""
     case = objection_queries.find(code)
     with begin_form_write() as at:
         require_unchanged(case.objection.level)
@@ -277,6 +285,7 @@ def _answer(
     step: Callable[[Actor, Objection, str, str, datetime], None],
     within: Callable[[], AbstractContextManager[datetime]],
 ) -> Any:
+    """Handle the decision form by passing its outcome and reply to `step` in the transaction `within`."""
     case, form = objection_queries.find(code), Decide()
     form.outcome.choices = outcomes(case.notice.kind)
 

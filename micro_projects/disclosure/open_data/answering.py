@@ -64,6 +64,7 @@ def _answer(
     saved_as: str,
     more: Mapping[str, str],
 ) -> Response:
+    """Build a data file's conditional response with its ETag, cache, licence and CORS headers."""
     ending = name.rpartition(".")[2]
     response = DataFile(body, content_type=TYPES[ending], headers=more)
     response.set_etag(tag)

@@ -59,10 +59,12 @@ def catalog() -> tuple[bytes, datetime | None]:
 
 
 def _address(endpoint: str, **values: Any) -> str:
+    """Return the absolute URL of an endpoint."""
     return f"{current_app.extensions['settings'].base_url}{url_for(endpoint, **values)}"
 
 
 def _of_cycle(place: Place, year: int, state: State) -> Json:
+    """Return the DCAT dataset entry for one community's cycle."""
     page = _address("open_data.cycle", place=place.code, year=year)
     return {
         "@id": page,
@@ -93,6 +95,7 @@ def _whole(here: str, newest: datetime | None) -> Json:
 
 
 def _firms(here: str) -> Json:
+    """Return the DCAT dataset entry for the district-wide table of payments per contractor."""
     table, base = TABLES["firms"], here.rpartition("/")[0]
     return {
         "@id": f"{base}/firms",
@@ -107,6 +110,7 @@ def _firms(here: str) -> Json:
 
 
 def _file(url: str, zh: str, en: str, ending: str) -> Json:
+    """Return the DCAT distribution for the file at `url`."""
     return {
         "@type": "dcat:Distribution",
         "dct:title": _titled(zh, en),
@@ -117,8 +121,10 @@ def _file(url: str, zh: str, en: str, ending: str) -> Json:
 
 
 def _titled(zh: str, en: str) -> list[Json]:
+    """Return Chinese and English text as JSON-LD language-tagged values."""
     return [{"@language": "zh", "@value": zh}, {"@language": "en", "@value": en}]
 
 
 def _modified(at: datetime | None) -> Json:
+    """Return the `dct:modified` property for a time, or an empty dict if it is None."""
     return {"dct:modified": {"@type": "xsd:dateTime", "@value": instant(at)}} if at else {}

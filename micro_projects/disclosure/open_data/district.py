@@ -68,11 +68,13 @@ def archive(
 
 
 def _append(spool: IO[bytes], name: str, data: Dataset) -> None:
+    """Append a cycle's rows of the table `name` to its spool file, prefixed with community and year."""
     whose = [data.where.place, data.where.name, str(data.where.year)]
     _write(spool, ([*whose, *tables.cells(TABLES[name], row)] for row in tables.rows(data, name)))
 
 
 def _write(spool: IO[bytes], rows: Iterable[list[str]], first: str = "") -> None:
+    """Write `first` and then the rows as UTF-8 CSV to a spool file."""
     text = io.StringIO(newline="")
     csv.writer(text, lineterminator="\r\n").writerows(rows)
     spool.write((first + text.getvalue()).encode())
@@ -97,6 +99,7 @@ class _Package:
                 self._file.write(json.dumps(release, ensure_ascii=False).encode())
 
     def _head(self, base: str) -> bytes:
+        """Return the package's opening JSON, up to the start of its list of releases."""
         head = package.head(f"{base}/open-data/district.zip", base, self._district.name, self._newest)
         return (
             json.dumps(head, ensure_ascii=False, indent=0).removesuffix("\n}").encode()

@@ -56,6 +56,7 @@ def sizes(place: Place, year: int, state: State | None = None) -> dict[str, int]
 
 
 def _key(place: Place, state: State) -> _Key:
+    """Return the cache key for a cycle's data files in this database and state."""
     base: str = current_app.extensions["settings"].base_url
     return _Key(str(db.engine.url), base, place.code, state)
 
@@ -74,12 +75,14 @@ class _Where(NamedTuple):
 
 @lru_cache(maxsize=8)
 def _dataset(key: _Key, where: _Where) -> Dataset:
+    """Load and cache the dataset of the cycle that `key` identifies."""
     with acquire_slot():
         return producing.dataset(where.place, key.state.year)
 
 
 @lru_cache(maxsize=256)
 def _file(key: _Key, where: _Where, name: str) -> File | None:
+    """Generate and cache a cycle's data file `name`; None if there is no such file."""
     with acquire_slot():
         data = _dataset(key, where)
         body = producing.make(data, name)
@@ -124,6 +127,7 @@ def _of_place(key: tuple[object, ...], where: _Where) -> Dataset | None:
 
 @lru_cache(maxsize=256)
 def _feed(key: tuple[object, ...], where: _Where, name: str) -> File:
+    """Generate and cache an area's feed, or the calendar of the meeting `name`. Raises `Refused` (404) if none."""
     with acquire_slot():
         told = _of_place(key, where)
         require(told is not None or name.endswith(".ics"), NO_FILE)
@@ -151,6 +155,7 @@ FIRMS: dict[str, Callable[[Dataset], bytes]] = {
 
 @lru_cache(maxsize=6)
 def _firms(key: tuple[object, ...], where: _Where, ending: str) -> File:
+    """Generate and cache the district's table of payments per contractor in the format `ending`."""
     with acquire_slot():
         data = producing.of_district(where.place)
         body = FIRMS[ending](data)
@@ -167,6 +172,7 @@ def catalog() -> File:
 
 @lru_cache(maxsize=1)
 def _catalog(key: tuple[object, ...]) -> File:
+    """Generate the DCAT catalogue, cached under `key`."""
     with acquire_slot():
         body, at = catalogs.catalog()
     return File(body, hashlib.sha256(body).hexdigest(), at)

@@ -17,6 +17,7 @@ Make = Callable[[Dataset], bytes | None]
 
 
 def _makers() -> Iterator[tuple[str, Make]]:
+    """Yield (file name, generator function) for each of a cycle's standard data files."""
     for name in TABLES:
         yield f"{name}.csv", partial(tables.table_csv, name=name)
         yield f"{name}.json", partial(tables.table_json, name=name)
@@ -31,6 +32,7 @@ def _makers() -> Iterator[tuple[str, Make]]:
 
 
 def _feed(data: Dataset) -> bytes:
+    """Return the Atom feed of a cycle's notices."""
     return atom.feed(data, f"{data.where.folder}/notices.atom")
 
 

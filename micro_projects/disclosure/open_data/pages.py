@@ -100,10 +100,12 @@ def cycle(place: Place, year: int) -> dict[str, Any]:
 
 
 def _named(place: Place) -> str:
+    """Return an area's name in the reader's language."""
     return place.name_en if language() == "en" and place.name_en else place.name
 
 
 def _address(place: Place, year: int, name: str) -> str:
+    """Return the URL path of a cycle's data file."""
     folder, _slash, last = name.rpartition("/")
     endpoint = "open_data.round_file" if folder else "open_data.file"
     return url_for(endpoint, place=place.code, year=year, name=last)

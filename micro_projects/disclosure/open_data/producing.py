@@ -42,6 +42,7 @@ def files_of_project(
 
 
 def _all(data: Dataset) -> dict[str, bytes]:
+    """Generate every non-empty data file of the dataset, by name."""
     return {name: body for name in names(data) if (body := make(data, name)) is not None}
 
 

@@ -74,6 +74,7 @@ def state(place: Place, year: int) -> State:
 
 
 def _subject() -> Any:
+    """Return the join condition between `LogEntry` and its subject row."""
     return and_(SubjectRow.kind == LogEntry.subject_kind, SubjectRow.id == LogEntry.subject_id)
 
 
@@ -128,6 +129,7 @@ def district_state() -> tuple[int | None, int | None]:
 
 
 def _entries() -> Select[*tuple[Any, ...]]:
+    """Return the base query for log entries with their log code and subject, in log order."""
     query: Select[*tuple[Any, ...]] = (
         select(LogEntry, Log.code, SubjectRow.kind, SubjectRow.code)
         .join(Log, Log.id == LogEntry.log_id)
@@ -138,6 +140,7 @@ def _entries() -> Select[*tuple[Any, ...]]:
 
 
 def _read(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] | None) -> list[Disclosure]:
+    """Run an entry query, load the parts and return the entries within the log sizes `upto`."""
     rows = [
         row
         for row in db.session.execute(query)
@@ -159,6 +162,7 @@ def _read(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] | None) -> li
 
 
 def _disclosure(entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[str, bytes]) -> Disclosure:
+    """Build a `Disclosure` from a log entry and its unredacted parts."""
     return Disclosure(
         log,
         entry.index,

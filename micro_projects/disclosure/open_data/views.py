@@ -59,6 +59,7 @@ def round_file(place: str, year: int, name: str) -> Any:
 
 
 def _sent(place: str, year: int, name: str) -> Response:
+    """Return the response for a cycle's data file `name`."""
     one = kept.file(places.community(place), year, name)
     saved_as = f"{place}-{year}-{name.rpartition('/')[2]}"
     return answering.answer(one.body, one.sha256, one.at, name, saved_as)

@@ -99,6 +99,7 @@ def posted_again(by: Actor, notice: Notice, since: datetime, now: datetime) -> N
 
 
 def _measure(notice: Notice) -> tuple[Calendar, int]:
+    """Return the calendar that a notice uses and the length of its period in working days."""
     days = cycles.by_id(notice.cycle_id).pack.notice_days.get(notice.kind) or 1
     return places.edition(notice.calendar_version), days
 
@@ -106,6 +107,7 @@ def _measure(notice: Notice) -> tuple[Calendar, int]:
 def _lengthen(
     by: Actor, notice: Notice, reason: str, new: Lengthened, now: datetime, outage: Outage | None = None
 ) -> None:
+    """Extend a notice to the period `new`, then publish that and notify. Raises `Refused` unless it is longer."""
     before = notice.ends_at
     assert before is not None
     require(new.ends > before, rules.NOT_LONGER)
@@ -151,6 +153,7 @@ def _lengthen(
 
 
 def _outage_facts(outage: Outage | None) -> dict[str, str | None] | None:
+    """Return a finished outage's start and end as log facts, or None."""
     if outage is None or outage.ends_at is None:
         return None
     return {"ends_at": outage.ends_at.isoformat(), "starts_at": outage.starts_at.isoformat()}

@@ -30,6 +30,7 @@ def outage_before(now: datetime) -> Outage | None:
 
 @built_once
 def _select_outage_before(since: datetime) -> Select[Outage]:
+    """Build the query for the outages that are ongoing or ended after `since`."""
     return select(Outage).where(or_(Outage.ends_at > since, Outage.ends_at.is_(None)))
 
 

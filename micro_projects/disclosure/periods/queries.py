@@ -32,6 +32,7 @@ def of_notice(notice_id: int) -> Sequence[NoticeExtension]:
 
 @built_once
 def _of_notice(notice_id: int) -> Select[NoticeExtension]:
+    """Build the query for a notice's extensions, oldest first."""
     query = select(NoticeExtension).where(NoticeExtension.notice_id == notice_id)
     return query.order_by(NoticeExtension.id)
 
@@ -51,6 +52,7 @@ def owed(notice_id: int | None = None) -> Sequence[Owed]:
 
 @built_once
 def _owed(notice_id: int | None, *, of_one: bool) -> Select[Notice, Outage]:
+    """Build the query for uncompensated (notice, outage) overlaps, limited to `notice_id` if `of_one`."""
     query = (
         select(Notice, Outage)
         .join(Outage, (Outage.starts_at < Notice.ends_at) & (Outage.ends_at > Notice.posted_at))
@@ -65,6 +67,7 @@ def _owed(notice_id: int | None, *, of_one: bool) -> Select[Notice, Outage]:
 
 
 def _counts(notice: Notice, outage: Outage) -> bool:
+    """Return whether a finished outage overlaps a notice's period enough to extend it."""
     assert notice.ends_at is not None
     assert outage.ends_at is not None
     return rules.counts(outage.starts_at, outage.ends_at, notice.posted_at, notice.ends_at)
@@ -141,6 +144,7 @@ def runs_again(notice: Notice, now: datetime) -> bool:
 
 @built_once
 def _never_posted(notice_id: int, now: datetime) -> Select[Notice, datetime]:
+    """Build the `select_never_posted` query for one notice."""
     return select_never_posted(now).where(Notice.id == notice_id)
 
 
@@ -161,6 +165,7 @@ def select_never_posted(now: Moment) -> Select[Notice, datetime]:
 
 
 def _whole(notice: Notice, since: datetime) -> bool:
+    """Return whether a full working day lies between `since` and the notice's end."""
     assert notice.ends_at is not None
     return down_rules.whole_day(since, notice.ends_at, places.edition(notice.calendar_version))
 
@@ -179,6 +184,7 @@ def reported(notice_id: int) -> bool:
 
 
 def _waiting() -> ColumnElement[bool]:
+    """Return the SQL condition that a `Notice` still holds a subject."""
     return Notice.id.in_(_holding())
 
 
@@ -189,4 +195,5 @@ def _owed_days() -> ColumnElement[bool]:
 
 
 def _holding() -> Select[int]:
+    """Return a query for the ids of notices that still hold a subject."""
     return select(NoticeSubject.notice_id).where(NoticeSubject.waits())

@@ -120,6 +120,8 @@ def no_sooner(gate: datetime, before: datetime | None) -> datetime:
 
 
 def _until(ends: datetime, calendar: Calendar) -> Lengthened:
+    """Return the period ending at `ends`, with its release times computed from the calendar."""
+
     def noon(n: int) -> datetime:
         return calendar_rules.add_working_days(_within(ends), n, calendar) - timedelta(hours=12)
 
@@ -134,4 +136,5 @@ def _within(ends: datetime) -> datetime:
 
 
 def _day(at: datetime, calendar: Calendar) -> date:
+    """Return the date of `at` in the calendar's time zone."""
     return at.astimezone(calendar.zone).date()

@@ -77,10 +77,12 @@ def glance(by: Actor, served: bool, now: datetime) -> None:
 
 
 def _gone(last: Heartbeat | None, now: datetime) -> bool:
+    """Return whether a heartbeat exists and is at least `NOTICED_AFTER` old."""
     return last is not None and now - last.seen_at >= NOTICED_AFTER
 
 
 def _seen(part: str, now: datetime) -> None:
+    """Create or advance the heartbeat of `clock` or `pages`."""
     row = queries.heartbeat(part)
     if row is None:
         db.session.add(Heartbeat(part=part, since=now, seen_at=now))
@@ -90,6 +92,7 @@ def _seen(part: str, now: datetime) -> None:
 
 
 def _end(outage: Outage, now: datetime) -> None:
+    """Mark an outage as ended at `now` and publish it."""
     outage.ends_at, outage.seconds = now, int((now - outage.starts_at).total_seconds())
     db.session.flush()
     root = queries.district()

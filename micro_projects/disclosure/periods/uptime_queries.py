@@ -32,6 +32,7 @@ def current_outage() -> Outage | None:
 
 @built_once
 def _current_outage() -> Select[Outage]:
+    """Build the query for the ongoing outage."""
     return select(Outage).where(Outage.ends_at.is_(None))
 
 

@@ -294,6 +294,7 @@ def destroy(by: Actor, row: Redaction, now: datetime) -> None:
 
 
 def _set_sentence(row: Redaction, facts: str) -> None:
+    """Overwrite the message arguments of a redaction's log entry; an empty string clears them."""
     db.session.execute(
         update(LogEntry)
         .where(LogEntry.log_id == row.log_id, LogEntry.index == row.index)
@@ -304,6 +305,7 @@ def _set_sentence(row: Redaction, facts: str) -> None:
 def _disclose(
     row: Redaction, kind: str, words: Sentence, now: datetime, facts: dict[str, object]
 ) -> LogEntry:
+    """Publish and return a log entry about a redaction, under the redacted entry's subject."""
     entry = db.session.get_one(LogEntry, (row.log_id, row.index))
     ref = None
     if entry.subject_kind is not None and entry.subject_id is not None:
@@ -322,10 +324,12 @@ def _disclose(
 
 
 def _tell(people: Iterable[int | None], row: Redaction, words: Sentence, now: datetime) -> None:
+    """Send `people` a notification that links to the redaction's page."""
     send_notification(people, words, f"/redactions/{row.code}", now)
 
 
 def _ref(row: Redaction) -> Subject:
+    """Return a redaction's reference for the audit trail."""
     return Subject("redaction", row.id)
 
 

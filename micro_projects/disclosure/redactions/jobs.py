@@ -83,10 +83,12 @@ def again(due: Due, now: datetime) -> None:
 
 
 def _row(code: str) -> Redaction:
+    """Load the redaction with this code."""
     return db.session.scalars(select(Redaction).where(Redaction.code == code)).one()
 
 
 def _home() -> Path:
+    """Return the folder that holds `withheld.jsonl`."""
     home: Path = current_app.extensions["settings"].common
     return home
 

@@ -116,6 +116,7 @@ def was_destroyed(home: Path, row: Redaction) -> bool:
 
 
 def _listed(home: Path) -> set[tuple[str, datetime | None, str]]:
+    """Return (code, request time, state) for each record in `withheld.jsonl`."""
     return {(line["code"], _at(line["requested_at"]), line["state"]) for line in lines(home)}
 
 
@@ -174,6 +175,7 @@ def again(line: Line, now: datetime) -> None:
 
 
 def _made(line: Line, entry: LogEntry, now: datetime) -> Redaction:
+    """Recreate and return a redaction request from its record in `withheld.jsonl`."""
     row = Redaction(
         code=line["code"],
         log_id=entry.log_id,
@@ -199,8 +201,10 @@ def _made(line: Line, entry: LogEntry, now: datetime) -> Redaction:
 
 
 def _known(person: int | None) -> int | None:
+    """Return the person id if this database has that person, otherwise None."""
     return person if person is not None and db.session.get(Person, person) is not None else None
 
 
 def _at(written: str | None) -> datetime | None:
+    """Parse an ISO timestamp, or return None if there is none."""
     return datetime.fromisoformat(written) if written else None

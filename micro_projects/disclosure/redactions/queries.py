@@ -143,6 +143,7 @@ def of_entry(log_id: int, index: int) -> Sequence[OfEntry]:
 
 @built_once
 def _of_entry(log_id: int, index: int) -> Select[Redaction, str]:
+    """Build the query for an entry's confirmed redactions and their part names."""
     return (
         select(Redaction, RedactionPart.name)
         .join(RedactionPart, RedactionPart.redaction_id == Redaction.id)
@@ -167,6 +168,7 @@ def withheld_in(place_id: int, kinds: Sequence[str], states: Sequence[str]) -> l
 def _select_withheld_in(
     place_id: int, kinds: Sequence[str], states: Sequence[str]
 ) -> Select[bytes | None, str]:
+    """Build the query for (entry facts, part name) of an area's redactions in these states."""
     facts = and_(ContentPart.log_id == Redaction.log_id, ContentPart.index == Redaction.index)
     return (
         select(ContentPart.body, RedactionPart.name)
@@ -289,6 +291,7 @@ def kept_for_appeal(now: datetime) -> Sequence[Redaction]:
 
 
 def _over(now: datetime, *, appealed: bool) -> Sequence[Redaction]:
+    """Return the hidden redactions past their appeal period, with or without an open appeal."""
     still_open = exists().where(
         RedactionAppeal.redaction_id == Redaction.id, RedactionAppeal.decided_at.is_(None)
     )

@@ -38,6 +38,7 @@ class _Encoded(FunctionElement[bytes]):
 
 @compiles(_Encoded)
 def _encoded(element: _Encoded, compiler: SQLCompiler, **more: Any) -> str:
+    """Compile `_Encoded` to SQLite's or PostgreSQL's text-to-bytes conversion."""
     text = compiler.process(element.clauses, **more)
     return f"CAST({text} AS BLOB)" if compiler.dialect.name == "sqlite" else f"convert_to({text}, 'UTF8')"
 
@@ -91,12 +92,14 @@ def through(column: Any, key: Any) -> ScalarSelect[Any]:
 
 
 def _about(subject_kind: Any, subject_id: Any, kind: str, part: str) -> Exists:
+    """Return an EXISTS clause for the parts of a subject's entries; `kind` and `part` are prefixes."""
     about = _fixed(subject_kind) if isinstance(subject_kind, str) else subject_kind
     of_it = (LogEntry.subject_kind == about, LogEntry.subject_id == subject_id)
     return _parts(part, *of_it, LogEntry.kind.startswith(_fixed(kind)))
 
 
 def _parts(name: str, *entries: Any) -> Exists:
+    """Return an EXISTS clause for parts whose name starts with `name`, in entries matching the conditions."""
     return (
         exists()
         .where(*entries, ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
@@ -106,6 +109,9 @@ def _parts(name: str, *entries: Any) -> Exists:
 
 
 def _told(text: Any, those: Exists, *own: Any) -> ColumnElement[str]:
+    """Return SQL that gives `WITHHELD` if one of `those` parts is redacted and none still equals `text`, else
+    `text`.
+    """
     gone = and_(
         text != _fixed(""),
         those.where(ContentPart.body.is_(None), *own),

@@ -52,6 +52,7 @@ def redaction(code: str) -> Any:
 
 
 def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: bool = False) -> str:
+    """Render a redaction's page, including the sealed content if `sealed`. Only officers see unconfirmed requests."""
     case = queries.case(code)
     row, actor = case.redaction, get_actor_or_none()
     works = may(actor, "redaction.confirm", row.place_id, row.path)
@@ -132,6 +133,7 @@ def withhold(log: str, index: int) -> Any:
 
 
 def _offered(form: Withhold, entry: LogEntry) -> Withhold:
+    """Fill the form's choices with the entry's redactable parts and files, and return it."""
     content = queries.content(entry.log_id, entry.index)
     form.parts.choices = [
         SelectChoice(name, _("：").join((part_name(name), _excerpt(name, part.media, part.body))))
@@ -146,6 +148,7 @@ def _offered(form: Withhold, entry: LogEntry) -> Withhold:
 
 
 def _excerpt(name: str, media: str, body: bytes) -> str:
+    """Return a short preview of a part's content for the redaction form."""
     if name == "facts":
         return str(_("数字、编号和日期，不含单列的姓名和原话"))
     if not media.startswith("text/"):
@@ -155,6 +158,7 @@ def _excerpt(name: str, media: str, body: bytes) -> str:
 
 
 def _withhold_page(log: str, index: int, form: Withhold, refused: Refused | None = None) -> str:
+    """Render the redaction request form for a log entry. Raises `Refused` without permission."""
     entry, of_log = queries.entry(log, index)
     require(may(get_actor(), "redaction.request", entry.place_id, entry.path), NOT_ALLOWED)
     if form.parts.choices is None:
@@ -173,6 +177,7 @@ def _withhold_page(log: str, index: int, form: Withhold, refused: Refused | None
 
 
 def _one(code: str) -> Redaction:
+    """Return the redaction with this code. Raises `Refused` (404) if there is none."""
     return queries.case(code).redaction
 
 

@@ -130,6 +130,7 @@ def _office(place: Place) -> str:
 
 
 def _period(one: Notice) -> Data:
+    """Return the print data for a notice's deadline, its length and its legal basis."""
     assert one.ends_at is not None
     pack = cycles.by_id(one.cycle_id).pack
     days = pack.notice_days[one.kind]
@@ -148,6 +149,7 @@ def _period(one: Notice) -> Data:
 
 
 def _proof(log: str, entry: LogEntry, head: Signed, base_url: str) -> Proof:
+    """Return the verification data to print for a log entry under checkpoint `head`."""
     return Proof(
         base_url=base_url,
         log=log,

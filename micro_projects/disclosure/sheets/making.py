@@ -82,6 +82,7 @@ def _made(code: str) -> bool:
 
 
 def _printed(posted: page_queries.Posted, head: Signed, form: str) -> bytes:
+    """Typeset a notice's PDF in the format `form`, fitted to one page unless it is large print."""
     base_url: str = current_app.extensions["settings"].base_url
     data = sheet_data.notice(posted, head, form, base_url)
     made = typeset if form == "large" else on_one_side

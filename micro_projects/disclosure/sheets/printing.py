@@ -38,6 +38,7 @@ class Proof:
 
     @property
     def _page(self) -> str:
+        """Return the URL of the verification page, or of the entry's page if the log was never signed."""
         return f"{self.base_url}/{'v' if self.key else 'disclosures'}/{self.log}/{self.index}"
 
     @property
@@ -115,6 +116,7 @@ def table(shown: Table, *, hashes: bool = True) -> Data:
 
 
 def _hashes(cells: Iterable[FormattedFact | None]) -> bool:
+    """Return whether any of the cells holds a hash."""
     return any(cell is not None and cell.kind == "hash" for cell in cells)
 
 
@@ -132,16 +134,19 @@ def packs(parts: Sequence[PackPart], before: int | None) -> list[Data]:
 
 
 def _from(line: PackLine) -> str:
+    """Return a rule's source in brackets, or an empty string if it is the default."""
     return "" if line.source == _(DEFAULT) else str(_("（%(source)s）", source=line.source))
 
 
 def _with(line: PackLine, before: int | None) -> str:
+    """Return a rule's value, followed by its value in the year `before` if the line has one."""
     if not line.before or before is None:
         return line.value
     return str(_("%(now)s（%(year)d年：%(value)s）", now=line.value, year=before, value=line.before))
 
 
 def _text(cell: FormattedFact | None) -> str:
+    """Return a cell's text, or an empty string for an empty cell."""
     return cell.text if cell else ""
 
 

@@ -105,6 +105,7 @@ def first_head(log_id: int, index: int) -> Signed:
 
 
 def _head(log_id: int, index: int, *, newest: bool) -> Signed:
+    """Return the newest or first checkpoint covering `index`. Raises `Refused` while the entry awaits signing."""
     query = (
         select(LogCheckpoint.size, LogCheckpoint.root, LogKey.public)
         .join(
@@ -130,6 +131,7 @@ def forms_made(notice_id: int) -> dict[str, int]:
 
 @built_once
 def _select_forms_made(notice_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for (format, size) of a notice's PDFs, oldest edition first."""
     return (
         select(NoticeSheet.form, case((_withheld(), 0), else_=func.coalesce(func.length(NoticeSheet.pdf), 0)))
         .join(Notice, Notice.id == NoticeSheet.notice_id)

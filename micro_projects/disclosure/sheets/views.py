@@ -49,6 +49,7 @@ def sheet_before(code: str) -> Any:
 
 
 def _sheet(code: str, form: str, name: str) -> Response:
+    """Return a notice's PDF as the download `name`. Raises `Refused` if it is not generated yet or is redacted."""
     row = sheet_queries.sheet(code, form)
     if row is None:
         queries.notice(code)

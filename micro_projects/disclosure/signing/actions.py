@@ -216,6 +216,7 @@ def end_alarms(by: Actor, log_id: int, now: datetime) -> None:
 
 
 def _permit_signer(by: Actor) -> None:
+    """Raise `Refused` unless the actor has the `log.sign` permission."""
     place = _district()
     permit(by, "log.sign", place.id, place.path)
 
@@ -231,13 +232,16 @@ def _next_code(log: Log) -> str:
 
 
 def _size(log: Log) -> int:
+    """Return a log's current size from the database."""
     return db.session.scalar(select(Log.size).where(Log.id == log.id)) or 0
 
 
 def _district() -> Place:
+    """Return the top-level area. Raises `Refused` before initial setup."""
     query = select(Place).where(Place.parent_id.is_(None)).order_by(Place.id).limit(1)
     return require_found(db.session.scalar(query), refusals.NO_LOG_YET)
 
 
 def _tell(kind: str, said: Sentence, facts: Mapping[str, Any], place: Place, now: datetime) -> None:
+    """Publish a log entry of `kind` for an area, with no subject."""
     disclose(kind, said, place_id=place.id, path=place.path, at=now, facts=facts)

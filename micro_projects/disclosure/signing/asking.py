@@ -49,6 +49,10 @@ def ask(code: str, address: str, client: httpx.Client | None = None) -> int:
 
 
 def _send(asking: httpx.Client, url: str, head: LogCheckpoint, old: int) -> httpx.Response:
+    """POST a checkpoint and its consistency proof from size `old` to a witness.
+
+    Raises `Refused` on a network error.
+    """
     proof = page_queries.with_nodes(head.log_id, lambda read: merkle.consistency_proof(old, head.size, read))
     lines = [f"old {old}", *(b64encode(node).decode() for node in proof)]
     body = "\n".join(lines) + "\n\n" + head.note

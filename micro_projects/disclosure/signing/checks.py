@@ -101,6 +101,7 @@ def signer() -> Iterator[Finding]:
 
 
 def _memory(head: log_queries.Head, folder: Path) -> Iterator[Finding]:
+    """Yield findings if the key directory is exposed, lacks an active key or disagrees with the database."""
     if line := log_keys.exposed(folder):
         yield Finding(SIGNED, line)
     codes = {log.code for log in _logs()}
@@ -120,6 +121,7 @@ def _memory(head: log_queries.Head, folder: Path) -> Iterator[Finding]:
 
 
 def _is_remembered(head: log_queries.Head, folder: Path) -> bool:
+    """Return whether the signer's saved checkpoint equals the newest one in the database."""
     return log_keys.kept(folder, head.code) == db.session.get_one(LogCheckpoint, (head.id, head.signed)).note
 
 
@@ -157,6 +159,7 @@ def succession() -> Iterator[Finding]:
 
 
 def _logs() -> list[Log]:
+    """Return all logs, oldest first."""
     return list(db.session.scalars(select(Log).order_by(Log.id)))
 
 

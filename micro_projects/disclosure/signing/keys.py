@@ -150,14 +150,17 @@ def set_aside(folder: Path) -> None:
 
 
 def _key(folder: Path, code: str, number: int) -> Path:
+    """Return the path of a log's private key file `number`."""
     return _named(folder, f"log-{code}-{number}.key")
 
 
 def _kept(folder: Path, code: str) -> Path:
+    """Return the path of a log's saved checkpoint file."""
     return _named(folder, f"log-{code}.checkpoint")
 
 
 def _named(folder: Path, name: str) -> Path:
+    """Return the path of `name` in the key directory. Raises `ValueError` unless it is a key or checkpoint name."""
     if not _NAME.fullmatch(name):
         raise ValueError(f"{name} is no name of a key")
     return folder / name

@@ -52,6 +52,7 @@ def head() -> Head | None:
 
 @built_once
 def _head() -> Select[Any]:
+    """Build the query for the current log's size, signed size and open alarm."""
     signed = select(func.max(LogCheckpoint.size)).where(LogCheckpoint.log_id == Log.id).scalar_subquery()
     alarm = (
         select(func.max(LogAlarm.id))
@@ -102,6 +103,7 @@ def all_signed() -> Sequence[Signed]:
 
 @cache
 def _newest() -> Select[Log, LogCheckpoint]:
+    """Return a query for each log joined to its newest checkpoint, if any."""
     every = aliased(LogCheckpoint)
     newest = select(func.max(every.size)).where(every.log_id == Log.id).scalar_subquery()
     at = and_(LogCheckpoint.log_id == Log.id, LogCheckpoint.size == newest)
@@ -158,6 +160,7 @@ def covering(log_id: int, index: int) -> LogCheckpoint | None:
 
 @built_once
 def _select_covering(log_id: int, index: int) -> Select[LogCheckpoint]:
+    """Build the query for the first checkpoint that covers the entry at `index`."""
     query = select(LogCheckpoint).where(LogCheckpoint.log_id == log_id, LogCheckpoint.size > index)
     return query.order_by(LogCheckpoint.size).limit(1)
 
@@ -198,6 +201,7 @@ def witnesses(log_id: int) -> Sequence[Seen]:
 
 @built_once
 def _witnesses(log_id: int) -> Executable:
+    """Build the query for each witness with its latest cosignature on a log."""
     rank = func.row_number().over(
         partition_by=LogCosignature.witness_id,
         order_by=(LogCosignature.size.desc(), LogCosignature.seen_at.desc()),
@@ -280,5 +284,6 @@ def entry_bytes(log_id: int, start: int, end: int) -> Iterator[bytes]:
 
 
 def _entries(log_id: int, start: int, end: int) -> Select[bytes]:
+    """Return a query for the canonical bytes of a log's entries from `start` up to but excluding `end`."""
     within: ColumnElement[bool] = and_(LogEntry.index >= start, LogEntry.index < end)
     return select(LogEntry.entry).where(LogEntry.log_id == log_id, within).order_by(LogEntry.index)

@@ -280,6 +280,7 @@ def _raise_alarm(head: Head, refusal: Exception) -> None:
 
 
 def _end_alarms(head: Head) -> None:
+    """Resolve the log's open signing alarm, if any, in its own transaction."""
     standing = log_queries.alarm(head.id)
     db.session.rollback()
     if standing is not None:

@@ -46,6 +46,7 @@ def after_restore(folder: Path, base_url: str) -> Log | None:
 
 
 def _after_one_restore(folder: Path, base_url: str) -> Log | None:
+    """Start and return one successor log if the current log does not extend its saved checkpoint, else None."""
     with log_keys.alone(folder):
         head = log_queries.head()
         last = signing.memory(head, folder) if head else None
@@ -73,6 +74,7 @@ def after_loss(folder: Path, base_url: str) -> Log:
 def _begin(
     head: Head, why: str, last: Checkpoint | None, base_url: str, old_copy_in: Path | None = None
 ) -> Log:
+    """Create and return a successor log in a write transaction, discarding the stale checkpoint in `old_copy_in`."""
     log = log_queries.by_id(head.id)
     db.session.rollback()
     with begin_write() as now:

@@ -139,15 +139,18 @@ def consistency(log: str) -> Any:
 
 
 def _proof(**told: Any) -> Response:
+    """Return a proof's fields as a JSON response with CORS and ETag headers."""
     answer = jsonify(told)
     return _readable(answer.get_data(), "application/json", FRESH)
 
 
 def _hex(proof: Sequence[bytes]) -> list[str]:
+    """Return a proof's hashes as hex strings."""
     return [node.hex() for node in proof]
 
 
 def _number(name: str, default: int = -1) -> int:
+    """Return the integer query parameter `name`; `default` if it is absent and -1 if it is invalid."""
     typed = request.args.get(name, "")
     if not typed:
         return default

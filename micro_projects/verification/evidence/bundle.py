@@ -75,6 +75,7 @@ def _listed(about: Scope, heads: list[Head]) -> Files:
 
 
 def _manifest(about: Scope, heads: list[Head], hashes: dict[str, str]) -> canonical.Value:
+    """Return the content of `manifest.json`: file hashes, checkpoints, scope and format version."""
     return {
         "files": {path: hashes[path] for path in sorted(hashes)},
         "logs": {

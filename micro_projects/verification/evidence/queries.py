@@ -91,6 +91,7 @@ class _Named(Head):
 
     @property
     def size(self) -> int:
+        """Return the log's full size, including its unsigned entries."""
         return self.log.size
 
 
@@ -145,6 +146,7 @@ def _begun(about: Scope, head: LogCheckpoint) -> bool:
 
 
 def _or_empty(log: Log, signed: LogCheckpoint | None) -> LogCheckpoint:
+    """Return the checkpoint `signed`, or an unsaved one of size 0 if it is None."""
     return signed or LogCheckpoint(log_id=log.id, size=0, root=merkle.EMPTY_ROOT)
 
 
@@ -157,6 +159,7 @@ def _is_named(head: Head, later: Log) -> bool:
 
 
 def _signs(key: LogKey, head: LogCheckpoint) -> bool:
+    """Return whether a key was active for this checkpoint's log and size."""
     until = key.until_size
     return key.log_id == head.log_id and key.from_size < head.size and (until is None or head.size <= until)
 
@@ -174,6 +177,7 @@ def still_covered(newest: Head) -> None:
 
 
 def _last_redaction() -> tuple[int, int]:
+    """Return (log id, index) of the latest redaction or appeal decision, or (0, -1) if there is none."""
     query = select(LogEntry.log_id, LogEntry.index).where(
         LogEntry.kind.in_(("redaction", "redaction.appeal_decided"))
     )

@@ -42,5 +42,6 @@ def _list_signing_keys(head: Head) -> list[bytes]:
 
 
 def _read_forms(about: Scope, head: Head) -> Iterator[dict[str, Any]]:
+    """Yield the parsed JSON form of each of a log's entries in the bundle."""
     for entry, parts in machine_form.read(head.log.id, queries.upto(about, head)):
         yield json.loads(machine_form.form(head.log.code, entry, parts))

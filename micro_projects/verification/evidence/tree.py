@@ -20,6 +20,7 @@ class Tree:
 
     @staticmethod
     def _above(level: bytearray) -> bytearray:
+        """Return the concatenated parent hashes of a level's complete pairs."""
         made, below = bytearray(), bytes(level)
         step = 2 * merkle.HASH_BYTES
         for at in range(0, len(below) - step + 1, step):

@@ -31,6 +31,7 @@ def of_cycle(place: str, year: int) -> Any:
 
 
 def _sent(code: str, name: str) -> Response:
+    """Return a streamed download of the bundle for `code` at `?size=`, or 304."""
     size = request.args.get("size")
     about = queries.scope(code)
     heads = queries.heads(about, None if size is None else parse_integer(size) or -1)

@@ -14,6 +14,7 @@ def find_changes() -> dict[str, str]:
 
 
 def _collect_entries() -> dict[str, str]:
+    """Return the application's current labels, formats and sort ranks as vocabulary entries."""
     entries = {f"kind:{kind.code}": kind.name for kind in disclosure_kinds}
     entries |= {f"code:{key}:{code}": name for key, code, name in disclosure_codes}
     entries |= {f"label:{key}": label for key, label in words.LABELS.items()}

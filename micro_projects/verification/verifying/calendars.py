@@ -116,6 +116,7 @@ def counted(posted: datetime, days: int, calendar: Calendar) -> Period:
 
 
 def _days(facts: dict[str, Any]) -> int:
+    """Return a period's `days`. Raises `Malformed` unless it is between 1 and `MOST_DAYS`."""
     days = shape.number(facts, "days", 1)
     if days > MOST_DAYS:
         raise shape.Malformed("days")
@@ -123,10 +124,12 @@ def _days(facts: dict[str, Any]) -> int:
 
 
 def _maybe(facts: dict[str, Any], key: str) -> datetime | None:
+    """Return `facts[key]` as a datetime, or None if it is absent."""
     return shape.instant(facts, key) if facts.get(key) is not None else None
 
 
 def _day(written: str) -> date:
+    """Parse an ISO date. Raises `Malformed` if it is invalid."""
     try:
         return date.fromisoformat(written)
     except ValueError:
@@ -134,6 +137,7 @@ def _day(written: str) -> date:
 
 
 def _years(facts: dict[str, Any], key: str) -> list[int]:
+    """Return `facts[key]`. Raises `Malformed` unless it is a list of integers."""
     years = shape.get_list(facts, key)
     if not all(isinstance(year, int) and not isinstance(year, bool) for year in years):
         raise shape.Malformed(key)

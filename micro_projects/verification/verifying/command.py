@@ -120,6 +120,7 @@ def as_json(report: Report, language: str) -> dict[str, object]:
 
 
 def _print_unreadable(no: Unreadable, language: str, as_text: bool, out: TextIO, err: TextIO) -> None:
+    """Print why the input is unreadable: as JSON on `out` if `as_text`, otherwise as one line on `err`."""
     what = words.say(words.WORDS, no.code, language, no.facts)
     if as_text:
         told = {"where": no.where, "what": what, "code": no.code}
@@ -155,6 +156,7 @@ def _cosignatures(what: str) -> bytes | None:
 
 
 def _parser() -> argparse.ArgumentParser:
+    """Build the argument parser for the `verify` command."""
     parser = argparse.ArgumentParser(
         prog="micro-projects verify",
         description="Verify published records without trusting the server. 核对公开的内容，不依赖公开它的程序。",

@@ -49,6 +49,10 @@ def follow(
 
 
 def _added(handover: Any, index: int, keys: Sequence[note.Verifier]) -> note.Verifier | None:
+    """Return the new key that a rotation proof establishes, or None.
+
+    Raises `BadNote` unless one of `keys` signed it.
+    """
     head = checkpoint.parse(note.open_note(shape.text(handover, "checkpoint"), keys).text)
     form = shape.mapping(handover, "disclosure")
     entry, manifest = shape.text(form, "entry").encode(), shape.text(form, "manifest").encode()

@@ -45,6 +45,7 @@ def read(given: str) -> Known:
 
 
 def _of_sheet(given: str) -> Known:
+    """Parse the QR code URL of a printed notice. Raises `Unreadable` if it is invalid."""
     try:
         parts = urlsplit(given)
         said = dict(parse_qsl(parts.fragment, keep_blank_values=True, max_num_fields=8))
@@ -67,6 +68,7 @@ def _of_sheet(given: str) -> Known:
 
 
 def _of_note(path: Path) -> Known:
+    """Read a checkpoint from a signed note file. Raises `Unreadable` if it is missing or invalid."""
     try:
         if not path.is_file() or path.stat().st_size > MOST_NOTE:
             raise Unreadable(str(path), "known_unreadable")

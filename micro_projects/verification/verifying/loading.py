@@ -60,6 +60,7 @@ def _take(case: Case, log: Log, report: Report, one: Told) -> int:
 
 
 def _say_what_lacks(case: Case, log: Log, report: Report, size: int) -> None:
+    """Report as unchecked a log's missing leaf hashes and any entries that the source omits."""
     where = case.record.where(log.id, "disclosures")
     if log.tree is None and log.subjects:
         report.add("leaf", [report_unchecked(where, "no_leaves")])

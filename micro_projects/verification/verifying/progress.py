@@ -31,6 +31,7 @@ class Progress:
         self._clear()
 
     def _draw(self, name: str, done: int, total: int) -> None:
+        """Redraw the bar, at most every `_EVERY` seconds and not in the first `_AFTER`."""
         now = time.monotonic()
         if now - self._began < _AFTER or now - self._drawn < _EVERY:
             return
@@ -40,5 +41,6 @@ class Progress:
         self._to.flush()
 
     def _clear(self) -> None:
+        """Erase the bar from the terminal line."""
         self._to.write("\r" + " " * 72 + "\r")
         self._to.flush()

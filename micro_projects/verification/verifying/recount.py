@@ -58,6 +58,7 @@ def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], st
 
 
 def _terms(frozen: dict[str, Any]) -> Terms:
+    """Parse a round's ballot form, costs and limits from its frozen facts. Raises `Malformed`."""
     costs = {
         shape.text(line, "code"): shape.number(line, "cost") for line in shape.get_list(frozen, "projects")
     }
@@ -125,6 +126,7 @@ def _optional(frozen: dict[str, Any], name: str) -> int:
 
 
 def _points(written: str) -> int | Fraction:
+    """Parse a ballot's points as an integer or fraction. Raises `Malformed` if invalid."""
     try:
         found = Fraction(written) if len(written) <= 20 else None
     except (ValueError, ZeroDivisionError):

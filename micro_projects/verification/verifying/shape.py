@@ -47,6 +47,7 @@ def load(data: bytes) -> Any:
 
 
 def _distinct(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    """Build a dict from a JSON object's pairs. Raises `Malformed` for a duplicate key."""
     made = dict(pairs)
     if len(made) != len(pairs):
         raise Malformed("a key given twice")
@@ -54,10 +55,12 @@ def _distinct(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
 
 
 def _no_float(_written: str) -> Any:
+    """Raise `Malformed` for any non-integer JSON number."""
     raise Malformed("a number with a point")
 
 
 def _whole(written: str) -> int:
+    """Parse a JSON integer. Raises `Malformed` beyond 2^53-1."""
     if len(written) > _LONGEST_INT or abs(int(written)) > LARGEST_INT:
         raise Malformed("a number past 2^53-1")
     return int(written)
@@ -149,6 +152,7 @@ def time_of(written: str, key: str) -> datetime:
 
 
 def _get(value: Any, key: str) -> Any:
+    """Return `value[key]`, or `value` itself if `key` is empty. Raises `Malformed` if the key is missing."""
     if not key:
         return value
     if not isinstance(value, dict) or key not in value:

@@ -45,6 +45,7 @@ def source_files() -> dict[str, bytes]:
 
 @made_once
 def _sources() -> dict[str, bytes]:
+    """Follow the verifier's imports and return its source and data files by path, computed once."""
     found: dict[str, bytes] = {"__main__.py": MAIN.encode()}
     todo = list(FIRST)
     while todo:
@@ -73,6 +74,7 @@ def _file(name: str) -> Path | None:
 
 
 def _parents(name: str) -> Iterator[str]:
+    """Yield the parent packages of a dotted module name, nearest first."""
     while "." in name:
         name = name.rpartition(".")[0]
         yield name

@@ -57,6 +57,7 @@ def accept(memory: Memory, log: Log, raw: str, proof: Sequence[bytes], seconds: 
 def _compare(
     memory: Memory, log: Log, last: Checkpoint, head: Checkpoint, raw: str, proof: Sequence[bytes]
 ) -> None:
+    """Save evidence and raise `NotSigned` unless the checkpoint `head` extends `last`."""
     why = ""
     if head.size < last.size:
         why = "shrunk"

@@ -92,6 +92,7 @@ def _look(memory: Memory, url: str, key: str, only_print: bool, lang: str) -> in
 
 
 def _serve(memory: Memory, port: int, lang: str) -> None:
+    """Run the witness HTTP server on `port` until interrupted."""
     try:
         waiting = answering.server(memory, port, _seconds)
     except OSError as taken:
@@ -101,4 +102,5 @@ def _serve(memory: Memory, port: int, lang: str) -> None:
 
 
 def _seconds() -> int:
+    """Return the current Unix time in seconds."""
     return int(time.time())

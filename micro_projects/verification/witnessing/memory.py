@@ -128,13 +128,16 @@ class Memory:
         return folder
 
     def _folder(self, origin: str) -> Path:
+        """Return the state folder for the log with this origin."""
         return self.folder / "logs" / sha256(origin.encode()).hexdigest()[:16]
 
 
 def _trust(log: Log, keys: list[note.Verifier]) -> None:
+    """Replace a log's trusted keys, in memory and on disk."""
     log.keys = keys
     _write(log.folder / "keys", "".join(f"{key.line}\n" for key in keys))
 
 
 def _write(path: Path, text: str, mode: int = 0o644) -> None:
+    """Write a text file atomically and durably."""
     atomic_file.write_atomically(path, text.encode(), mode)

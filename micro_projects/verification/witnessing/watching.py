@@ -51,6 +51,7 @@ class Fetcher:
         return self._read("POST", path, body)
 
     def _read(self, method: str, path: str, body: bytes | None) -> bytes:
+        """Send one bounded request and return the body. Raises `NotSigned` on any failure."""
         url = urljoin(self.address + "/", path)
         try:
             told = bounded.answer(
@@ -138,6 +139,7 @@ def leave(seen: Seen, address: str, client: httpx.Client | None = None) -> None:
 
 
 def _current(fetcher: Fetcher) -> str:
+    """Fetch the code of the server's current log. Raises `NotSigned` unless there is exactly one."""
     told = _json(fetcher.get("/log"))
     logs = told if isinstance(told, list) else []
     current = [one.get("id") for one in logs if isinstance(one, dict) and one.get("current")]
@@ -147,6 +149,7 @@ def _current(fetcher: Fetcher) -> str:
 
 
 def _keys(fetcher: Fetcher, code: str, given: str) -> list[note.Verifier]:
+    """Parse the key line `given`, or else fetch the log's own keys. Raises `NotSigned` if invalid."""
     lines = [given] if given else _text(fetcher.get(f"/log/{code}/key")).splitlines()
     try:
         return [note.parse_key(line) for line in lines]
@@ -170,6 +173,7 @@ def _handovers(fetcher: Fetcher, code: str) -> list[Any]:
 
 
 def _proof(fetcher: Fetcher, code: str, log: Log, size: int) -> list[bytes]:
+    """Fetch the consistency proof from the last checkpoint seen to `size`; empty if none is needed."""
     if log.last is None or not 0 < log.last.size < size:
         return []
     told = _json(fetcher.get(f"/log/{code}/proof/consistency?from={log.last.size}&to={size}"))
@@ -186,6 +190,7 @@ def _proof(fetcher: Fetcher, code: str, log: Log, size: int) -> list[bytes]:
 
 
 def _text(data: bytes) -> str:
+    """Decode a response as UTF-8. Raises `NotSigned` if it is invalid."""
     try:
         return data.decode()
     except UnicodeDecodeError:
@@ -193,6 +198,7 @@ def _text(data: bytes) -> str:
 
 
 def _json(data: bytes) -> Any:
+    """Parse a response as JSON. Raises `NotSigned` if it is invalid."""
     try:
         return json.loads(data)
     except (ValueError, RecursionError):

@@ -44,11 +44,13 @@ def feed(data: Dataset, address: str) -> bytes:
 
 
 def _updated(data: Dataset, told: Disclosure) -> datetime:
+    """Return when a notice was last extended or released, or else when it was posted."""
     later = notice_rows.later(data, told)
     return later[-1].at if later else told.at
 
 
 def _entry(root: Xml.Element, data: Dataset, told: Disclosure, updated: datetime) -> None:
+    """Append a notice to the Atom feed `root` as an entry element."""
     address = f"{data.where.base}/notices/{told.facts['notice']}"
     entry = Xml.SubElement(root, "entry")
     _add(entry, "id", address)
@@ -61,6 +63,7 @@ def _entry(root: Xml.Element, data: Dataset, told: Disclosure, updated: datetime
 
 
 def _add(parent: Xml.Element, name: str, text: str = "", **attributes: str) -> None:
+    """Append a child element with XML-safe text and these attributes."""
     Xml.SubElement(parent, name, attributes).text = _plain(text) or None
 
 

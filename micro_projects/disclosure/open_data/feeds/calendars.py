@@ -52,6 +52,7 @@ def _called(data: Dataset) -> dict[str, Disclosure]:
 
 
 def _notice(data: Dataset, told: Disclosure) -> Lines:
+    """Yield the iCalendar properties of a notice's period; nothing if it has none."""
     ends = notice_rows.ends_at(data, told)
     if not ends:
         return
@@ -71,6 +72,7 @@ def _notice(data: Dataset, told: Disclosure) -> Lines:
 
 
 def _meeting(data: Dataset, told: Disclosure) -> Lines:
+    """Yield the iCalendar properties of the session or forum that `told` announced."""
     kind = told.kind.partition(".")[0]
     after = [d for d in data.of(*TOLD_BY[kind]) if d.about == told.about]
     last = after[-1]
@@ -91,10 +93,12 @@ def _meeting(data: Dataset, told: Disclosure) -> Lines:
 
 
 def _uid(data: Dataset, code: str) -> str:
+    """Return an event's iCalendar UID, made from its code and the site's host name."""
     return f"{code}@{urlsplit(data.where.base).hostname}"
 
 
 def _calendar(data: Dataset, name: str, events: Iterator[list[tuple[str, str]]]) -> bytes:
+    """Return an iCalendar file called `name` with the non-empty `events`."""
     lines = [
         ("BEGIN", "VCALENDAR"),
         ("VERSION", "2.0"),
@@ -112,14 +116,17 @@ def _calendar(data: Dataset, name: str, events: Iterator[list[tuple[str, str]]])
 
 
 def _utc(at: datetime) -> str:
+    """Format a time as an iCalendar UTC timestamp."""
     return f"{at.astimezone(UTC):%Y%m%dT%H%M%SZ}"
 
 
 def _text(value: str) -> str:
+    """Escape text for an iCalendar property value."""
     return value.translate(_ESCAPES)
 
 
 def _folded(lines: Sequence[tuple[str, str]]) -> bytes:
+    """Encode (name, value) pairs as iCalendar lines, folded at `OCTETS` bytes."""
     out = bytearray()
     for name, value in lines:
         left, space = f"{name}:{value}".encode(), OCTETS

@@ -51,6 +51,7 @@ def sitemap_part(name: str) -> Any:
 
 
 def _pages() -> Iterable[Address]:
+    """Yield the sitemap URLs of the general, community and cycle pages."""
     yield url_for("front.home"), None
     yield url_for("open_data.index"), None
     yield url_for("open_data.dictionary"), None
@@ -66,6 +67,7 @@ def _pages() -> Iterable[Address]:
 
 
 def _of(kind: str, part: int) -> Iterable[Address]:
+    """Yield (URL, last modified) for the pages in one sitemap part of `kind`."""
     if kind == "subjects":
         for of, code, at in sitemap_queries.subjects(part):
             yield url_for(SUBJECTS[of], code=code), at
@@ -79,6 +81,7 @@ def _of(kind: str, part: int) -> Iterable[Address]:
 
 
 def _xml(root_name: str, each: str, addresses: Iterable[Address]) -> Response:
+    """Return a cacheable sitemap XML response with one `each` element per URL."""
     base: str = current_app.extensions["settings"].base_url.rstrip("/")
     root = Xml.Element(root_name, {"xmlns": NAMESPACE})
     for address, at in addresses:

@@ -17,6 +17,7 @@ Maker = Callable[[Where, ProjectHistory, Disclosure], Json | None]
 
 
 def _contract(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+    """Return the OCDS release for a contract's signing, or None if `told` signed none."""
     signed = life.contract
     if signed is None or signed.seen is not told:
         return None
@@ -51,6 +52,7 @@ def _contract(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
 
 
 def _reference(life: ProjectHistory, contract: Contract) -> Json:
+    """Return the OCDS contract and award ids that identify a contract in a release."""
     return {
         "id": parts.contract_id(life, contract),
         "awardID": parts.award_id(life, contract.award),
@@ -69,6 +71,7 @@ def _transaction(where: Where, life: ProjectHistory, told: Disclosure) -> Json |
 
 
 def _milestone(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+    """Return the OCDS release that marks a milestone as met, or None if it is unknown."""
     contract, number = life.contract, told.facts.get("milestone")
     if contract is None or number is None:
         return None
@@ -77,6 +80,7 @@ def _milestone(where: Where, life: ProjectHistory, told: Disclosure) -> Json | N
 
 
 def _sent_back(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+    """Return the OCDS release that marks a rejected milestone as not met, or None if it is unknown."""
     contract, number = life.contract, told.facts.get("milestone")
     if contract is None or number is None:
         return None
@@ -85,6 +89,7 @@ def _sent_back(where: Where, life: ProjectHistory, told: Disclosure) -> Json | N
 
 
 def _progress(life: ProjectHistory, contract: Contract, implementation: Json) -> Json:
+    """Return an OCDS `implementationUpdate` release for a contract."""
     one = _reference(life, contract) | {"implementation": implementation}
     return {"tag": ["implementationUpdate"], "contracts": [one]}
 
@@ -117,6 +122,7 @@ def amendment(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
 
 
 def _accepted(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+    """Return the OCDS release that adds a completion certificate, or None if there is no contract."""
     if life.contract is None:
         return None
     done = parts.document(where, told, "completionCertificate", told.facts.get("notice", ""))

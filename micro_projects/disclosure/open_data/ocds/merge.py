@@ -30,6 +30,7 @@ def compiled(releases: Sequence[Json]) -> Json:
 
 
 def _merge(old: Json, new: Json) -> None:
+    """Merge `new` into `old` in place, by the OCDS rules."""
     for name, value in new.items():
         if value is None:
             old.pop(name, None)
@@ -42,6 +43,7 @@ def _merge(old: Json, new: Json) -> None:
 
 
 def _by_id(name: str, value: object) -> bool:
+    """Return whether a field is a list of objects that OCDS merges by `id`."""
     return (
         name not in _WHOLE
         and isinstance(value, list)
@@ -50,6 +52,7 @@ def _by_id(name: str, value: object) -> bool:
 
 
 def _merged(old: list[Json], new: list[Json]) -> list[Json]:
+    """Merge two lists of objects by `id` and return the result."""
     kept = {one["id"]: one for one in old}
     for one in new:
         _merge(kept.setdefault(one["id"], {}), one)

@@ -54,6 +54,7 @@ def projects(data: Dataset) -> bytes | None:
 
 
 def _project(data: Dataset, life: ProjectHistory) -> Json:
+    """Return the OC4IDS object for one project."""
     text, where = data.texts.get(life.code, {}), data.where
     assert life.approved is not None
     budget: Json = {"approvalDate": instant(life.approved.at)}
@@ -98,6 +99,7 @@ def _full(value: Json) -> Json:
 
 
 def _period(life: ProjectHistory) -> Json | None:
+    """Return a project's implementation period, from its first contract to its latest; None without one."""
     if life.contract is None:
         return None
     first = life.contracts[0].seen.facts["starts_on"]
@@ -105,6 +107,7 @@ def _period(life: ProjectHistory) -> Json | None:
 
 
 def _parties(data: Dataset, life: ProjectHistory) -> list[Json]:
+    """Return a project's OC4IDS parties: the sub-district office, contractors and funders."""
     _, _, funders = parts.budget(data.where, life, "sourceParty")
     roles = ["publicAuthority", "buyer", "procuringEntity", "payer", *(["sourceParty"] if funders else [])]
     office = parts.office_party(data.where) | {"roles": roles}
@@ -123,6 +126,7 @@ def _parties(data: Dataset, life: ProjectHistory) -> list[Json]:
 
 
 def _completion(data: Dataset, life: ProjectHistory) -> Json | None:
+    """Return a project's OC4IDS completion details, or None if it has not been accepted."""
     if life.acceptance is None:
         return None
     completion: Json = {"endDate": instant(life.acceptance.at), "finalScope": life.acceptance.text}
@@ -145,6 +149,7 @@ def _final_value(data: Dataset, life: ProjectHistory, settled: Mapping[str, Any]
 
 
 def _process(data: Dataset, life: ProjectHistory) -> Json:
+    """Return a project's OC4IDS contracting process, with links to its OCDS releases."""
     releases = ocds_releases.of_project(data, life.code)
     address = f"{data.where.folder}/ocds-releases.json"
     return {
@@ -158,6 +163,7 @@ def _process(data: Dataset, life: ProjectHistory) -> Json:
 
 
 def _summary(data: Dataset, life: ProjectHistory) -> Json:
+    """Return the OC4IDS summary of a project's tender, contract, payments and milestones."""
     contract, nature = life.contract, NATURE.get(life.kind)
     summary = {
         "ocid": parts.ocid(life.code),
@@ -186,6 +192,7 @@ def _summary(data: Dataset, life: ProjectHistory) -> Json:
 
 
 def _status(life: ProjectHistory) -> str:
+    """Return a project's OC4IDS contracting status: `pre-award`, `active` or `closed`."""
     if life.settlement is not None or life.terminated is not None:
         return "closed"
     withheld = life.signed and life.contract is None and life.stage != "procuring"
@@ -193,6 +200,7 @@ def _status(life: ProjectHistory) -> str:
 
 
 def _tender(data: Dataset, life: ProjectHistory) -> Json | None:
+    """Return the OC4IDS tender details of a project's latest invitation to quote, or None."""
     if not life.invitations:
         return None
     last = life.invitations[-1]
@@ -209,6 +217,7 @@ def _tender(data: Dataset, life: ProjectHistory) -> Json | None:
 
 
 def _modifications(contract: Contract) -> list[Json]:
+    """Return a contract's changes as OC4IDS modifications, with old and new values and end dates."""
     made, value, days = [], contract.signed_fen, 0
     for change in contract.changes:
         before, until = value, contract.last_day(days)
@@ -231,6 +240,7 @@ def _modifications(contract: Contract) -> list[Json]:
 
 
 def _milestone(life: ProjectHistory, milestone: Milestone) -> Json:
+    """Return a contract milestone as an OC4IDS object."""
     plan, verified = milestone.plan, milestone.verified
     return _full(
         {

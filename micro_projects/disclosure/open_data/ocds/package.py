@@ -37,6 +37,7 @@ def head(uri: str, base: str, publisher: str, newest: datetime) -> dict[str, Any
 
 
 def _package(data: Dataset, name: str) -> dict[str, Any]:
+    """Return the OCDS package metadata for a cycle's file `name`."""
     where = data.where
     return head(f"{where.folder}/{name}", where.base, where.office_name, data.newest)
 

@@ -24,6 +24,7 @@ def of_project(data: Dataset, code: str) -> list[Json]:
 
 
 def _made(data: Dataset, code: str) -> list[Json]:
+    """Replay a project's log entries and return the OCDS releases that they produce."""
     life, releases = data.born(code), []
     roles: dict[str, list[str]] = {}
     for told in data.lives[code].seen:
@@ -45,6 +46,7 @@ def _keep_roles(parties: list[Json], known: dict[str, list[str]]) -> None:
 
 
 def _head(where: Where, told: Disclosure) -> Json:
+    """Return the fields common to all OCDS releases, for the entry `told`."""
     return {
         "ocid": parts.ocid(told.about),
         "id": parts.release_id(told),
@@ -58,10 +60,12 @@ def _head(where: Where, told: Disclosure) -> Json:
 
 
 def _also(where: Where, *firms: Json) -> list[Json]:
+    """Return a release's list of parties: the sub-district office followed by `firms`."""
     return [parts.office_party(where), *firms]
 
 
 def _planning(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+    """Return the OCDS release stating a project's budget, or None if the amount is unknown."""
     if life.approved_fen is None:
         return None
     whole, lines, funders = parts.budget(where, life, "funder")
@@ -80,6 +84,7 @@ def _planning(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
 
 
 def _tender(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+    """Return the OCDS release for an invitation to quote, or None if its facts are unavailable."""
     invitation, facts = life.invitations[-1], told.facts
     if "opens_at" not in facts:
         return None
@@ -106,6 +111,7 @@ def _full(value: Json) -> Json:
 
 
 def _opened(where: Where, life: ProjectHistory, told: Disclosure) -> Json:
+    """Return the OCDS release that lists the bids when quotations are opened."""
     quoted = life.invitations[-1].quotations if life.invitations else []
     firms = [_quoting(q) for q in quoted]
     bids = [
@@ -134,6 +140,7 @@ def _opened(where: Where, life: ProjectHistory, told: Disclosure) -> Json:
 
 
 def _quoting(quoted: Json) -> dict[str, str]:
+    """Return the credit code and name of a quotation's bidder."""
     return {"credit_code": quoted["contractor"], "name": quoted.get("name", "")}
 
 
@@ -155,12 +162,14 @@ def _varied(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None
 
 
 def _both(one: Json | None, other: Json | None) -> Json | None:
+    """Combine two partial releases and their tags; either may be None."""
     if one is None or other is None:
         return one or other
     return one | other | {"tag": one["tag"] + other["tag"]}
 
 
 def _award(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+    """Return the OCDS release for a new or corrected award notice, or None if `told` made no award."""
     made = life.award
     if made is None or made.seen is not told:
         return None
@@ -184,6 +193,7 @@ def _award(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
 
 
 def _released(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+    """Return the OCDS release that activates an award when its notice is released, or None for other notices."""
     made = life.award
     stands = made is not None and told.facts.get("notice") == made.seen.facts["notice"]
     if made is None or not stands:
@@ -192,6 +202,7 @@ def _released(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
 
 
 def _award_fell(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+    """Return the OCDS release that cancels an award, or None if `told` cancelled none."""
     fallen = next((a for a in life.awards if a.cancelled is told), None)
     if fallen is None:
         return None
@@ -239,4 +250,5 @@ def every(data: Dataset) -> Iterator[tuple[str, list[Json]]]:
 
 
 def _invited(code: str, number: int) -> str:
+    """Return the Chinese title of a project's `number`th invitation to quote."""
     return f"{code} 第{number}次报价邀请"  # zh only

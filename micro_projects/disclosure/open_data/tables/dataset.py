@@ -106,6 +106,7 @@ class Dataset:
 
     @cached_property
     def _money_left(self) -> frozenset[tuple[str, datetime]]:
+        """Return the (project code, time) of each `money.replace` entry."""
         return frozenset((one.about, one.at) for one in self.of("money.replace"))
 
     @cached_property
@@ -115,6 +116,7 @@ class Dataset:
 
     @cached_property
     def _by_notice(self) -> dict[str, list[Disclosure]]:
+        """Return the entries that mention a notice, grouped by its code."""
         found: dict[str, list[Disclosure]] = {}
         for told in self.told:
             if "notice" in told.facts:
@@ -127,6 +129,7 @@ class Dataset:
 
     @cached_property
     def _by_kind(self) -> dict[str, list[int]]:
+        """Return the entries' positions in `told`, grouped by kind."""
         places: dict[str, list[int]] = {}
         for place, told in enumerate(self.told):
             places.setdefault(told.kind, []).append(place)

@@ -52,6 +52,7 @@ class Table:
 
 
 def _read() -> dict[str, Table]:
+    """Load the table definitions from `dictionary.toml`, by name."""
     with FILE.open("rb") as file:
         told = tomllib.load(file)
     return {

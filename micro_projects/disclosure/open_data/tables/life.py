@@ -121,15 +121,18 @@ class ProjectHistory:
 
 
 def _funded(life: ProjectHistory, told: Disclosure) -> None:
+    """Record a project's approval and the amount committed to it."""
     life.approved = told
     life.approved_fen = _moved(told, to="committed") if "postings" in told.facts else None
 
 
 def _moved(told: Disclosure, *, to: str) -> int:
+    """Return the total of an entry's postings into the account `to`, in fen."""
     return sum(p["fen"] for p in told.facts.get("postings", ()) if p["to"] == to)
 
 
 def _contributed(life: ProjectHistory, told: Disclosure) -> None:
+    """Add a payment by a partner or residents to the project's contributions."""
     facts = told.facts
     if "number" in facts:
         number, name = facts["number"], facts.get("name", "")
@@ -138,15 +141,18 @@ def _contributed(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _invited(life: ProjectHistory, told: Disclosure) -> None:
+    """Record a new invitation to quote."""
     life.invitations.append(Invitation(len(life.invitations) + 1, told))
 
 
 def _opened(life: ProjectHistory, told: Disclosure) -> None:
+    """Record that the latest invitation's quotations were opened."""
     if life.invitations:
         life.invitations[-1].opened = told
 
 
 def _awarded(life: ProjectHistory, told: Disclosure) -> None:
+    """Record an award from an E1 notice, or correct the current one."""
     if "fen" not in told.facts:
         return
     firm = dict(told.facts["contractor"])
@@ -160,11 +166,13 @@ def _awarded(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _award_fell(life: ProjectHistory, told: Disclosure) -> None:
+    """Mark the project's current award, if any, as cancelled by `told`."""
     if life.award is not None:
         life.award.cancelled = told
 
 
 def _contracted(life: ProjectHistory, told: Disclosure) -> None:
+    """Record a newly signed contract and its milestones."""
     if "amount" in told.facts or life.exact:
         life.signed += 1
         if not (life.earlier or life.firms_mixed):  # verified progress belonged to the previous contractor
@@ -179,11 +187,13 @@ def _contracted(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _replaced(life: ProjectHistory, told: Disclosure) -> None:
+    """End the running contract and cancel its award, because the contractor was replaced."""
     _ended(life, told)
     _award_fell(life, told)
 
 
 def _ended(life: ProjectHistory, told: Disclosure) -> None:
+    """Mark the running contract as ended by `told`, dropping its unfinished milestones if it ended early."""
     if (contract := life.running) is not None:
         contract.ended = told
         known = all(one.facts for one in life.seen if one.kind == "project.milestone")
@@ -192,15 +202,18 @@ def _ended(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _mending(life: ProjectHistory, told: Disclosure) -> None:
+    """Record the company engaged to make repairs in the contractor's place."""
     if firm := told.facts.get("contractor"):
         life.menders[firm["credit_code"]] = firm["name"]
 
 
 def _named(life: ProjectHistory, told: Disclosure) -> Contract | None:
+    """Return the contract whose number the entry states, or None."""
     return next((one for one in life.contracts if one.number == told.facts["contract"]), None)
 
 
 def _paid(life: ProjectHistory, told: Disclosure) -> None:
+    """Record a payment and its transaction, working out which contract and company it belongs to."""
     paid, withheld = _moved(told, to="paid"), _moved(told, to="retention")
     issuer, contract = told.facts.get("invoice", {}).get("issuer"), life.contract
     if "contract" in told.facts:
@@ -218,11 +231,13 @@ def _paid(life: ProjectHistory, told: Disclosure) -> None:
 def _transact(
     life: ProjectHistory, told: Disclosure, contract: Contract | None, firm: dict[str, str], fen: int
 ) -> None:
+    """Record a transfer of `fen` to a company, unless it is zero or the payee is unknown."""
     if fen and (contract is not None or (firm and life.exact)):
         life.transactions.append(Transaction(told, contract, firm, fen))
 
 
 def _reversed(life: ProjectHistory, told: Disclosure) -> None:
+    """Mark the payment that `told` names as reversed and record the refund."""
     number = told.facts.get("number")
     for payment in life.payments:
         if payment.seen.facts.get("number") == number and payment.reversed is None:
@@ -231,37 +246,44 @@ def _reversed(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _milestone(life: ProjectHistory, number: int | None) -> Milestone | None:
+    """Return the latest contract's milestone with this number, or None."""
     contract = life.contract
     return next((m for m in contract.milestones if m.number == number), None) if contract else None
 
 
 def _verified(life: ProjectHistory, told: Disclosure) -> None:
+    """Record a milestone as verified and update the project's progress."""
     life.percent = told.facts.get("percent", life.percent)
     if (milestone := _milestone(life, told.facts.get("milestone"))) is not None:
         milestone.verified = told
 
 
 def _sent_back(life: ProjectHistory, told: Disclosure) -> None:
+    """Count one more rejection of the milestone that `told` names."""
     if (milestone := _milestone(life, told.facts.get("milestone"))) is not None:
         milestone.returned += 1
 
 
 def _variation(life: ProjectHistory, told: Disclosure) -> Variation | None:
+    """Return the variation whose number the entry states, or None."""
     number = told.facts.get("number")
     return next((v for v in life.variations if v.number == number), None)
 
 
 def _vary(life: ProjectHistory, told: Disclosure) -> None:
+    """Record a newly proposed variation."""
     if "number" in told.facts and _variation(life, told) is None:
         life.variations.append(Variation(told.facts["number"], told))
 
 
 def _vary_noticed(life: ProjectHistory, told: Disclosure) -> None:
+    """Mark a variation as published for objections (E6)."""
     if (variation := _variation(life, told)) is not None:
         variation.state = "noticed"
 
 
 def _varied(life: ProjectHistory, told: Disclosure) -> None:
+    """Apply a variation that took effect to the running contract, or to the budget if there is none."""
     variation = _variation(life, told)
     if variation is not None:
         variation.state, variation.effective = "effective", told
@@ -280,10 +302,12 @@ def _varied(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _to_do(life: ProjectHistory, contract: Contract) -> list[Milestone]:
+    """Return a contract's unverified milestones; empty under the legacy readings that ignored them."""
     return [one for one in contract.milestones if one.verified is None and life.exact]
 
 
 def _resumed(life: ProjectHistory, told: Disclosure) -> None:
+    """Extend the running contract and its unfinished milestones by the days of a suspension."""
     days = told.facts.get("days", 0)
     if life.running is not None and days:
         number = 1 + sum(one.id.startswith("S") for one in life.running.changes)
@@ -294,15 +318,18 @@ def _resumed(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _vary_ended(life: ProjectHistory, told: Disclosure) -> None:
+    """Record the final state of a variation that did not take effect."""
     if (variation := _variation(life, told)) is not None:
         variation.state = told.facts.get("state", "ended")
 
 
 def _accepted(life: ProjectHistory, told: Disclosure) -> None:
+    """Record the project's acceptance notice."""
     life.acceptance = told
 
 
 def _sent_on(life: ProjectHistory, told: Disclosure) -> None:
+    """Apply a stage change that voids the acceptance or returns the project to procurement."""
     if voids_acceptance(told) and not life.earlier:
         life.acceptance = None
     if told.facts.get("became") == "procuring" and life.exact and (life.code, told.at) not in life.money_left:
@@ -310,17 +337,20 @@ def _sent_on(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _settled(life: ProjectHistory, told: Disclosure) -> None:
+    """Record the final account and the advances still owed, and end the contract."""
     life.settlement, life.owed_back_fen = told, old_advances.owed_back(life)
     _ended(life, told)
 
 
 def _evaluated(life: ProjectHistory, told: Disclosure) -> None:
+    """Record an evaluation result and close the project, with reservations if it was unfavourable."""
     life.evaluations.append(told)
     if life.stage in ("settled", "evaluating") and (told.facts or not life.exact):
         life.stage = "closed" if told.facts.get("good") else "closed_with_reservations"
 
 
 def _terminated(life: ProjectHistory, told: Disclosure) -> None:
+    """Record the project's termination, ending its contract or else cancelling its award."""
     life.terminated = told
     if life.running is None:
         _award_fell(life, told)
@@ -328,6 +358,7 @@ def _terminated(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _reclaimed(life: ProjectHistory, told: Disclosure) -> None:
+    """Record money reclaimed from a contractor as a negative transaction."""
     back = sum(p["fen"] for p in told.facts.get("postings", ()) if p["from"] == "paid")
     contract = _named(life, told) if "contract" in told.facts else old_advances.owing(life, told, back)
     unknown = (p.firm for p in reversed(life.payments) if p.contract is None and p.kind == "advance")
@@ -347,10 +378,12 @@ def _struck(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _penalized(life: ProjectHistory, told: Disclosure) -> None:
+    """Add a late penalty to the project's total."""
     life.penalty_fen += _moved(told, to="pool")
 
 
 def _late(life: ProjectHistory, told: Disclosure) -> None:
+    """Count one more overdue step for the project."""
     life.overdue += 1
 
 

@@ -37,6 +37,7 @@ def owed_back(life: ProjectHistory) -> int:
 
 
 def _was_replaced(contract: Contract) -> bool:
+    """Return whether a contract ended because its contractor was replaced."""
     return contract.ended is not None and contract.ended.kind == "money.replace"
 
 

@@ -16,6 +16,7 @@ Row = dict[str, Any]
 
 
 def _lives(data: Dataset) -> list[ProjectHistory]:
+    """Return the histories of the dataset's funded projects."""
     return [life for life in data.lives.values() if data.is_mine(life.code) and life.approved is not None]
 
 
@@ -26,6 +27,7 @@ def projects(data: Dataset) -> Iterator[Row]:
 
 
 def _of_life(life: ProjectHistory) -> Row:
+    """Return the general and money columns of a project's table row."""
     assert life.approved is not None
     return {
         "code": life.code,
@@ -48,6 +50,7 @@ def _of_life(life: ProjectHistory) -> Row:
 
 
 def _of_contract(data: Dataset, life: ProjectHistory) -> Row:
+    """Return the contract columns of a project's table row; empty if it has no contract."""
     contract = life.contract
     if contract is None:
         return {}
@@ -72,6 +75,7 @@ def _of_contract(data: Dataset, life: ProjectHistory) -> Row:
 
 
 def _of_ending(data: Dataset, life: ProjectHistory) -> Row:
+    """Return the acceptance and final account columns of a project's table row."""
     row: Row = {"days_late": project_days_late(data, life)}
     if (accepted := life.acceptance) is not None:
         row |= {

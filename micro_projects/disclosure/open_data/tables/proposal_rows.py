@@ -53,6 +53,7 @@ def _news(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> list[tupl
 
 
 def _learnt(told: Disclosure) -> Iterator[tuple[str, Row]]:
+    """Yield (proposal code, row updates) from an entry, using the handler for its kind."""
     if told.kind in OF_EACH:
         yield from OF_EACH[told.kind](told)
     elif told.kind in OF_ONE and told.about_kind == "proposal":
@@ -60,6 +61,7 @@ def _learnt(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _text(told: Disclosure, row: Row) -> Row:
+    """Return the table columns for a proposal's text as listed in a notice."""
     text = row.get("text") or {}
     return {
         name: text.get(name) for name in ("title", "kind", "location", "problem", "wish", "beneficiaries")
@@ -71,6 +73,7 @@ def _text(told: Disclosure, row: Row) -> Row:
 
 
 def _screened(told: Disclosure) -> Iterator[tuple[str, Row]]:
+    """Yield (proposal code, row updates) with the screening results in a D1 notice."""
     for row in told.facts.get("proposals", ()):
         outcome = row.get("outcome")
         yield (
@@ -93,6 +96,7 @@ def _screened_once(said: Row, known: Row) -> Row:
 
 
 def _advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
+    """Yield (proposal code, row updates) with the prices and council votes in a D2 notice."""
     for row in told.facts.get("proposals", ()):
         vote = row.get("vote") or {}
         yield (
@@ -124,6 +128,7 @@ NOT_ADVANCED = {"lose": "not_advanced", "defer": "deferred", "refer": "referred"
 
 
 def _not_advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
+    """Yield stage updates for the proposals that a session's minutes rejected, deferred or referred."""
     for one in told.facts.get("decided", ()):
         if one.get("purpose") == "proposal.advance" and one.get("choice") in NOT_ADVANCED:
             yield one["code"], {"stage": NOT_ADVANCED[one["choice"]]}
@@ -140,12 +145,14 @@ def _voided(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> Iterato
 
 
 def _frozen(told: Disclosure) -> Iterator[tuple[str, Row]]:
+    """Yield updates that put a frozen round's proposals on the ballot."""
     for row in told.facts.get("projects", ()):
         fresh = {"votes": None, "funded": None}  # a repeated round discards the first count
         yield row["code"], {"round": told.about, "stage": "on_ballot", **fresh}
 
 
 def _counted(told: Disclosure) -> Iterator[tuple[str, Row]]:
+    """Yield (proposal code, row updates) with the votes and outcome from a round's tally."""
     result = told.facts.get("result") or {}
     winners = result.get("winners", ())
     for code, votes in result.get("votes", {}).items():
@@ -154,6 +161,7 @@ def _counted(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _resolved(told: Disclosure) -> Iterator[tuple[str, Row]]:
+    """Yield (proposal code, row updates) with the funding outcome in a D3 notice."""
     for row in told.facts.get("projects", ()):
         funded = bool(row.get("funded"))
         learnt: Row = {"funded": funded, "stage": "selected" if funded else "not_funded"}
@@ -172,6 +180,7 @@ def _opinion(told: Disclosure) -> Row:
 
 
 def _approval(told: Disclosure) -> Row:
+    """Return the row updates for a proposal's approval or refusal."""
     approved = told.kind == "proposal.approved"
     return {
         "approved": approved,

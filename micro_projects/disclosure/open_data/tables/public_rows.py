@@ -114,6 +114,7 @@ _CLOSES = ("round.extended", "round.opened")
 
 
 def _after_closing(data: Dataset, code: str, mine: dict[str, Disclosure]) -> Row:
+    """Return a round's turnout and result columns from its entries `mine`; empty if it has not closed."""
     if "round.closed" not in mine:
         return {}
     row = {"closed_at": instant(mine["round.closed"].at), "voted": mine["round.closed"].facts.get("voted")}

@@ -9,6 +9,7 @@ ENDINGS = {"pb": "records.pb", "csv": "records.csv", "json": "result.json", "rou
 
 
 def _found(data: Dataset) -> dict[str, bytes]:
+    """Return the published files of the dataset's closed rounds, by name."""
     closed = {told.about for told in data.of("round.closed")}
     files = {}
     for told in data.told:

@@ -52,6 +52,7 @@ def rows(data: Dataset, name: str) -> Iterator[Row]:
 
 
 def _value(value: Any) -> Any:
+    """Return the value, with an empty string replaced by None."""
     return None if value == "" else value
 
 
@@ -79,6 +80,7 @@ def cells(table: Table, row: Row) -> list[str]:
 
 
 def _cell(column: Column, value: Any) -> str:
+    """Format a value as a CSV cell, escaping it if the column can hold user text."""
     if value is None:
         return ""
     if isinstance(value, bool):
@@ -121,6 +123,7 @@ def as_json(value: dict[str, Any]) -> bytes:
 
 
 def _lines(values: list[Any]) -> str:
+    """Serialise a list as JSON with one element per line."""
     return "[\n" + ",\n".join(_dumped(value) for value in values) + "\n]" if values else "[]"
 
 

@@ -102,6 +102,7 @@ def _goes_on(case: Case, entry: Entry) -> Iterator[ReportLine]:
 
 
 def _meant(case: Case, known: Known) -> list[Log]:
+    """Return the logs that a known checkpoint may refer to; all of them if it names none."""
     logs = case.logs.values()
     if known.log:
         return [log for log in logs if log.id == known.log]
@@ -111,6 +112,7 @@ def _meant(case: Case, known: Known) -> list[Log]:
 
 
 def _of(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
+    """Check one log's root, and any key or content hash, against a known checkpoint."""
     where = case.record.where(log.id, "checkpoint")
     if known.note:
         yield from _signed(case, log, known)
@@ -128,6 +130,7 @@ def _of(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
 
 
 def _signed(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
+    """Check that a known checkpoint note was signed by the log's key or a proven predecessor of it."""
     where = case.record.where(log.id, "key")
     try:
         from micro_projects.kernel.tlog import note

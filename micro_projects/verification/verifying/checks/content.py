@@ -85,6 +85,7 @@ def _part(
 
 
 def _keep(entry: Entry, name: str, body: bytes) -> None:
+    """Store a verified part's content on `entry` if a later check needs it."""
     if name == "facts" and entry.kind.startswith(KEPT):
         entry.facts = shape.mapping(shape.load(body))
     if name == RECORDS:

@@ -30,4 +30,5 @@ def corrections(case: Case) -> Iterator[ReportLine]:
 
 
 def _same(subject: str) -> str:
+    """Return a subject without its notice sequence suffix, for comparison."""
     return _AGAIN.sub("", subject)

@@ -56,6 +56,7 @@ def draw(case: Case) -> Iterator[ReportLine]:
 
 
 def _known(entry: Entry) -> Known:
+    """Parse the strata, quotas and number of places from a `forum.population` entry. Raises `Malformed`."""
     facts = entry.facts
     dimensions = shape.texts(facts, "balanced_by")
     if any(d not in draw_rules.DIMENSIONS for d in dimensions):
@@ -93,6 +94,7 @@ def _fair(entry: Entry, known: Known) -> Iterator[ReportLine]:
 
 
 def _drawn(entry: Entry, known: Known | None) -> Iterator[ReportLine]:
+    """Check a forum's published participants against a repeat of the selection."""
     if known is None or set(known.order) != set(known.cells):
         yield report_unchecked(entry.where, "not_prepared")
         return
@@ -105,6 +107,7 @@ def _drawn(entry: Entry, known: Known | None) -> Iterator[ReportLine]:
 
 
 def _replaced(entry: Entry, known: Known | None) -> Iterator[ReportLine]:
+    """Check that the person invited to replace a forum participant is the one the rules select."""
     if known is None or not known.asked:
         yield report_unchecked(entry.where, "not_prepared")
         return

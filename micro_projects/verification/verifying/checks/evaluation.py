@@ -62,6 +62,7 @@ def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[
 
 
 def _result(entry: Entry, asked: int | None) -> Iterator[ReportLine]:
+    """Check an evaluation result's respondent count, suppression of small samples, verdict and interval."""
     facts = entry.facts
     said = shape.number(facts, "asked")
     if asked is None:
@@ -93,6 +94,7 @@ def _by_pack(entry: Entry, pack: dict[str, int]) -> Iterator[ReportLine]:
 
 
 def _tally(facts: Any) -> Tally:
+    """Return an evaluation's answer counts from its facts, with 0 for those not published."""
     there = shape.mapping(facts)
     yes, marks = (shape.number(facts, key) if key in there else 0 for key in ("yes", "marks"))
     return Tally(shape.number(facts, "answers"), yes, marks)

@@ -78,6 +78,7 @@ def _manifest(case: Case, found: Files) -> Generator[ReportLine, None, dict[str,
 
 
 def _is_canonical(raw: bytes) -> bool:
+    """Return whether `raw` is canonical JSON."""
     try:
         canonical.load(raw)
     except canonical.NotCanonical:

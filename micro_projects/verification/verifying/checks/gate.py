@@ -83,6 +83,7 @@ def gate(case: Case) -> Iterator[ReportLine]:
 
 
 def _look(case: Case, entry: Entry, known: _Known) -> Iterator[ReportLine]:
+    """Update `known` from one notice or objection entry, and check it if it is a release."""
     facts = shape.mapping(entry.facts)
     code = shape.text(facts, "notice")
     if entry.kind.startswith("objection."):
@@ -99,6 +100,7 @@ def _look(case: Case, entry: Entry, known: _Known) -> Iterator[ReportLine]:
 
 
 def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[ReportLine]:
+    """Check one release of the notice `code` for its timing, letter box claim and open objections."""
     subject, box = shape.text(entry.facts, "subject"), shape.flag(entry.facts, "letter_box")
     at, gate_at = shape.instant(entry.facts, "released_at"), shape.instant(entry.facts, "gate_at")
     if at < gate_at or entry.issued_at < gate_at:

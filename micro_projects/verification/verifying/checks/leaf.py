@@ -52,6 +52,7 @@ def entry_of(
 
 
 def _entry(log: str, index: int, where: str, value: object) -> tuple[Entry, bytes] | Fault:
+    """Validate an entry's parsed JSON; return the `Entry` and its content hash, or a fault."""
     try:
         said = shape.mapping(value)
         if said.keys() != KEYS:

@@ -53,6 +53,7 @@ def ledger(case: Case) -> Iterator[ReportLine]:
 
 
 def _cycle(case: Case, book: Ledger) -> Iterator[ReportLine]:
+    """Replay a cycle's postings and check its monthly and annual statements, or report missing postings."""
     known = book.monthly | book.postings
     count = max(known, default=0)
     untold = [one for one in case.untold(*POSTING) if f"{one.code}-".startswith(f"{book.cycle}-")]
@@ -130,6 +131,7 @@ def _repeats(month: Entry, act: Entry) -> bool:
 def _post(
     book: Ledger, one: Posting, balances: Counter[tuple[str, str]], sums: Counter[str]
 ) -> Iterator[ReportLine]:
+    """Apply a posting to the running balances, reporting a forbidden flow or an overdrawn account."""
     where = book.where[one.number].where if one.number in book.where else book.cycle[:64]
     if (one.act, one.gives, one.receives) not in FLOWS:
         yield fault(where, "flow", number=one.number, act=one.act[:40])
@@ -164,6 +166,7 @@ def _all_told(case: Case, book: Ledger, one: Posting, unseen: Unseen) -> bool:
 
 
 def _balances(month: Entry, right: Counter[str]) -> Iterator[ReportLine]:
+    """Check a monthly statement's balances against the recomputed ones in `right`."""
     try:
         said = shape.mapping(month.facts, "balances")
     except shape.Malformed as wrong:

@@ -38,6 +38,7 @@ def lot(case: Case) -> Iterator[ReportLine]:
 
 
 def _prepared(entry: Entry) -> Iterator[ReportLine]:
+    """Check that a `lot.prepared` entry's population hash matches its codes."""
     codes = _codes(entry, "codes")
     try:
         right = hash_of(codes).hex()
@@ -48,6 +49,7 @@ def _prepared(entry: Entry) -> Iterator[ReportLine]:
 
 
 def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[ReportLine]:
+    """Repeat one random draw and check its order, log root and timing."""
     facts = entry.facts
     disclosed = Draw(
         shape.digest(facts, "population"),
@@ -91,6 +93,7 @@ def _bound(case: Case, entry: Entry, prepared: Entry, disclosed: Draw) -> Iterat
 
 
 def _codes(entry: Entry, key: str) -> list[str]:
+    """Return the draw codes under `key` in an entry's facts. Raises `Malformed` if invalid or too many."""
     codes = shape.texts(entry.facts, key)
     if len(codes) > MOST_CODES:
         raise shape.Malformed(key)

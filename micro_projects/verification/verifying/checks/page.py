@@ -42,6 +42,7 @@ def page(case: Case) -> Iterator[ReportLine]:
 
 
 def _compare_page(case: Case, given: bytes, revision: int) -> ReportLine:
+    """Regenerate the readable page and compare it with `given`; a fault names the first differing line."""
     logs = [
         SignedLog(
             log.id,
@@ -64,6 +65,7 @@ def _compare_page(case: Case, given: bytes, revision: int) -> ReportLine:
 
 
 def _read_forms(case: Case, log: Log) -> Iterator[dict[str, Any]]:
+    """Yield the parsed JSON form of each of a log's readable entries."""
     for disclosure in case.record.disclosures(log.id, log.size):
         if isinstance(disclosure.raw, bytes):
             yield shape.mapping(shape.load(disclosure.raw))

@@ -98,6 +98,7 @@ def compare_figures(case: Case, page: bytes) -> Iterator[ReportLine]:
 
 
 def _row(row: _Row, told: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) -> Iterator[ReportLine]:
+    """Check that a page row's figures and summary occur in the entries it links to."""
     for log, index in row.about:
         if (log, index) not in told:
             yield fault(PAGE, "page_absent", log=log, index=index)
@@ -128,10 +129,12 @@ def _outside(case: Case, row: _Row, disclosed: bytes) -> Iterator[ReportLine]:
 
 
 def _is_key(case: Case, word: str) -> bool:
+    """Return whether `word` is the hex SHA-256 of one of the logs' keys."""
     return any(word == sha256(key).hexdigest() for log in case.logs.values() for key in log.keys)
 
 
 def _close(text: str) -> str:
+    """Return `text` with all whitespace removed."""
     return "".join(text.split())
 
 
@@ -154,6 +157,7 @@ def _sayable(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
 
 
 def _gather(value: Any, written: list[str], numbers: set[int]) -> None:
+    """Add the keys and strings in a JSON value to `written`, and its integers to `numbers`."""
     if isinstance(value, dict):
         written += value
         for one in value.values():

@@ -82,6 +82,7 @@ def payment(case: Case) -> Iterator[ReportLine]:
 
 
 def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[ReportLine]:
+    """Apply one of a project's money entries to `money` and run the checks for its kind."""
     code = entry.code
     assert entry.facts is not None
     for line in shape.get_list(entry.facts, "postings"):
@@ -107,11 +108,13 @@ def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[ReportLi
 
 
 def _whole(entry: Entry) -> int:
+    """Return the total of an entry's postings, in fen."""
     assert entry.facts is not None
     return sum(posting_of(line, entry.subject).fen for line in shape.get_list(entry.facts, "postings"))
 
 
 def _reversed(entry: Entry, code: str, money: _Money) -> Iterator[ReportLine]:
+    """Check a payment reversal's approvers and amount, and free its invoice."""
     assert entry.facts is not None
     proposed, confirmed, released = _tokens(shape.mapping(entry.facts, "hands"), BACK)
     if confirmed in (proposed, released):
@@ -129,6 +132,7 @@ def _reversed(entry: Entry, code: str, money: _Money) -> Iterator[ReportLine]:
 
 
 def _post(one: Posting, code: str, money: _Money) -> None:
+    """Apply one posting to the project's committed, contracted, supplement and paid totals."""
     if one.act == "reverse":
         if one.receives == "contracted":
             money.paid[code] -= one.fen
@@ -149,6 +153,7 @@ def _post(one: Posting, code: str, money: _Money) -> None:
 
 
 def _committed(entry: Entry, code: str, money: _Money) -> Iterator[ReportLine]:
+    """Report, once per project, a commitment above the cost on the ballot."""
     fen, most = money.committed[code], money.resolved.get(code)
     if most is not None and fen > most and code not in money.faulted:
         money.faulted.add(code)
@@ -156,6 +161,7 @@ def _committed(entry: Entry, code: str, money: _Money) -> Iterator[ReportLine]:
 
 
 def _contract(entry: Entry, code: str, money: _Money, unseen: set[str]) -> Iterator[ReportLine]:
+    """Check that a project's contracted amount does not exceed its voted cost plus supplements."""
     assert entry.facts is not None
     resolved = money.resolved.get(code, money.committed.get(code))
     if resolved is None:
@@ -170,6 +176,7 @@ def _contract(entry: Entry, code: str, money: _Money, unseen: set[str]) -> Itera
 
 
 def _hands(entry: Entry) -> Iterator[ReportLine]:
+    """Check that three different people requested, verified and released a payment."""
     assert entry.facts is not None
     if "hands" not in entry.facts:
         yield report_unchecked(entry.where, "hands_unknown")
@@ -180,6 +187,7 @@ def _hands(entry: Entry) -> Iterator[ReportLine]:
 
 
 def _tokens(hands: dict[str, Any], names: tuple[str, ...]) -> list[str]:
+    """Return the pseudonymous tokens under `names`. Raises `Malformed` unless each is 16 hex digits."""
     tokens = [shape.text(hands, hand) for hand in names]
     for hand, token in zip(names, tokens, strict=True):
         if not TOKEN.fullmatch(token):  # a name or id would identify the person
@@ -188,6 +196,7 @@ def _tokens(hands: dict[str, Any], names: tuple[str, ...]) -> list[str]:
 
 
 def _invoice(entry: Entry, money: _Money) -> Iterator[ReportLine]:
+    """Record a payment's invoice and report it if it was already paid."""
     assert entry.facts is not None
     if "invoice" not in entry.facts:
         yield report_unchecked(entry.where, "no_invoice")

@@ -62,6 +62,7 @@ def period(case: Case) -> Iterator[ReportLine]:
 
 
 def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterator[ReportLine]:
+    """Record a notice's stated period and check it against a recomputation from the calendar."""
     said = stated(entry)
     if said is None:
         return  # the notice has no period
@@ -127,6 +128,7 @@ def in_force(periods: list[tuple[Place, Stated]], at: Place) -> Stated | None:
 
 
 def _same(where: str, what: str, said: datetime | None, right: datetime) -> Fault | Cannot | None:
+    """Compare a stated time with the recomputed one; return a report line, or None if they match."""
     if said is None:
         return report_unchecked(where, "time_not_disclosed", what=what)
     if said != right:

@@ -52,6 +52,7 @@ def quotation(case: Case) -> Iterator[ReportLine]:
 
 
 def _receipt(entry: Entry, n: int, one: dict[str, Any]) -> Iterator[ReportLine]:
+    """Check that the `n`th quotation's receipt matches its published content."""
     words = ""
     if one.get("text"):
         part = shape.text(shape.mapping(one, "text"), "part")

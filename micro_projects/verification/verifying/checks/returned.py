@@ -78,6 +78,7 @@ def _penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[Repor
 
 
 def _shares(entry: Entry, postings: list[Posting], sources: Sources) -> Iterator[ReportLine]:
+    """Check that the refund to each contributor is proportional to their share, and deduct it from `sources`."""
     left: Counter[str] = Counter()
     for one in postings:
         if one.receives in BACK:

@@ -52,6 +52,7 @@ def _leaves(case: Case, log: Log, size: int, progress: Progress) -> Generator[Re
 
 
 def _above(case: Case, log: Log, tree: Tree) -> Iterator[ReportLine]:
+    """Check a log's tiles above the leaf level against the rebuilt tree."""
     for tile in tiles.all_tiles(tree.size):
         if tile.level == 0:
             continue

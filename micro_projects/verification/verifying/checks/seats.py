@@ -56,6 +56,7 @@ def seats(case: Case) -> Iterator[ReportLine]:
 
 
 def _places(entry: Entry) -> int:
+    """Return an entry's number of supervisor seats. Raises `Malformed` unless it is from 1 to `MOST_PLACES`."""
     places = shape.number(entry.facts, "places", 1)
     if places > MOST_PLACES:
         raise shape.Malformed("places")
@@ -63,6 +64,7 @@ def _places(entry: Entry) -> int:
 
 
 def _standing(entry: Entry) -> dict[str, Standing]:
+    """Parse each supervisor candidate's tier, grid and household, by draw code. Raises `Malformed`."""
     facts = entry.facts
     tiers, households = shape.mapping(facts, "tiers"), shape.mapping(facts, "households")
     near = set(shape.texts(facts, "in_grid"))
@@ -74,6 +76,7 @@ def _standing(entry: Entry) -> dict[str, Standing]:
 
 
 def _seated(entry: Entry, known: Known | None) -> Iterator[ReportLine]:
+    """Check an entry's list of supervisors against a repeat of the seating rules."""
     if known is None or not known.drawn:
         yield report_unchecked(entry.where, "not_prepared")
         return

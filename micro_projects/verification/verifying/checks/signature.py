@@ -49,10 +49,12 @@ def signature(case: Case) -> Iterator[ReportLine]:
 
 
 def _signed(case: Case) -> list[Log]:
+    """Return the logs that are expected to have a checkpoint."""
     return [log for log in case.logs.values() if log.id not in case.record.unsigned]
 
 
 def _of_log(case: Case, log: Log) -> Iterator[ReportLine]:
+    """Verify one log's checkpoint signature and cosignatures, retaining only the keys that signed."""
     from micro_projects.kernel.tlog import note
 
     where = case.record.where(log.id, "checkpoint")
@@ -78,6 +80,7 @@ def _of_log(case: Case, log: Log) -> Iterator[ReportLine]:
 
 
 def _keys(case: Case, log: Log) -> Generator[ReportLine, None, list[note.Verifier]]:
+    """Parse and return a log's public keys, yielding a fault for each invalid line or if there are none."""
     from micro_projects.kernel.tlog import note
 
     where, keys = case.record.where(log.id, "key"), list[note.Verifier]()
@@ -113,6 +116,7 @@ def _cosignatures(case: Case, log: Log, opened: note.Note) -> Iterator[ReportLin
 
 
 def _witnesses(case: Case) -> Generator[ReportLine, None, list[cosignature.Verifier]]:
+    """Parse and return the witness keys that the user supplied, yielding a fault for each invalid one."""
     from micro_projects.kernel.tlog import cosignature, note
 
     found = list[cosignature.Verifier]()
@@ -127,6 +131,7 @@ def _witnesses(case: Case) -> Generator[ReportLine, None, list[cosignature.Verif
 def _cosigned(
     where: str, line: str, text: str, witnesses: list[cosignature.Verifier]
 ) -> Iterator[ReportLine]:
+    """Verify one cosignature line over the checkpoint `text`; one from an unknown witness is unchecked."""
     from micro_projects.kernel.tlog import cosignature, note
 
     try:

@@ -109,11 +109,13 @@ def _as_earlier(data: Dataset) -> tuple[Dataset, ...]:
 
 
 def _is_of(data: Dataset, name: str, body: bytes) -> bool:
+    """Return whether regenerating the file `name` from `data` agrees with `body`."""
     made = _made(data, name)
     return made is not None and not isinstance(_compared(FOLDER + name, body, made), Fault)
 
 
 def _made(data: Dataset | None, name: str) -> bytes | None:
+    """Regenerate the data file `name`, or return None if that is not possible."""
     try:
         return making.make(data, name) if data is not None else None
     except _WRONG:
@@ -138,6 +140,7 @@ def _dataset(case: Case, given: Mapping[str, bytes]) -> Dataset | None:
 
 
 def _disclosure(entry: Entry, parts: Mapping[str, bytes]) -> Disclosure:
+    """Convert a verified entry and its parts to the open data `Disclosure` type."""
     kind, _, code = entry.subject.partition(":")
     return Disclosure(
         entry.log,
@@ -194,6 +197,7 @@ def _where(of: str, given: Mapping[str, bytes]) -> Where:
 
 
 def _compared(path: str, given: bytes, made: bytes | None) -> ReportLine:
+    """Compare a bundle's data file with the regenerated one and return the report line."""
     if made is None:
         return report_unchecked(path, "table_not_made")
     if given == made:
@@ -210,6 +214,7 @@ def _compared(path: str, given: bytes, made: bytes | None) -> ReportLine:
 
 
 def _value(path: str, body: bytes) -> Any:
+    """Parse a data file for comparison: CSV as dicts, JSON as a value, anything else as lines."""
     if path.endswith(".csv"):
         return _rows(body)
     if path.endswith(".json"):

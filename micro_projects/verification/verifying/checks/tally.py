@@ -47,6 +47,7 @@ def tally(case: Case) -> Iterator[ReportLine]:
 
 
 def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[ReportLine]:
+    """Record an entry under its voting round in `rounds`, checking the hash of frozen terms."""
     facts = entry.facts
     assert facts is not None
     if entry.kind == "lot.drawn":
@@ -74,6 +75,7 @@ def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[ReportLine]:
 
 
 def _recount(code: str, found: _Round) -> Iterator[ReportLine]:
+    """Recount one round and compare the result, or report why it cannot be recounted."""
     if found.counted is None and found.result is None:
         return  # still running or void, so no result to check
     frozen = found.frozen
@@ -146,9 +148,11 @@ def _compare(code: str, found: _Round, right: Result, least: int | None) -> Iter
 
 
 def _same(where: str, code: str, what: str, said: object, right: object) -> Iterator[ReportLine]:
+    """Yield a fault if the published figure `said` differs from the recounted `right`."""
     if said != right:
         yield fault(where, "tally_other", round=code[:64], what=what, said=_short(said), right=_short(right))
 
 
 def _short(value: object) -> str:
+    """Return a value as a string of at most 80 characters."""
     return str(value)[:80]

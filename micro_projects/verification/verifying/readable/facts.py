@@ -17,10 +17,12 @@ _DATE = re.compile(r"\d{4}-\d\d-\d\d", re.ASCII)
 
 
 def format_money(fen: int) -> str:
+    """Format an amount in fen as yuan, such as `¥1,234.50`."""
     return f"{'-' if fen < 0 else ''}¥{abs(fen) // 100:,}.{abs(fen) % 100:02d}"
 
 
 def format_date(day: date) -> str:
+    """Format a date in Chinese, with its weekday."""
     return f"{day.year}年{day.month}月{day.day}日 周{'一二三四五六日'[day.weekday()]}"
 
 
@@ -80,10 +82,12 @@ class FactRenderer:
         return "—" if value is None else self._format_text(key, value)
 
     def _render_section(self, key: str, record: Mapping[str, Any]) -> str:
+        """Return the HTML section for the nested record under `key`."""
         inner = replace(self, parent=key).render_record(record)
         return f'<section class="inner"><h4>{escape(self._find_label(key))}</h4>{inner}</section>'
 
     def _render_rows(self, key: str, rows: Sequence[Mapping[str, Any]]) -> str:
+        """Return HTML for a list of records: a table if they are flat, otherwise a section each."""
         if any(isinstance(value, dict | list) for row in rows for value in row.values()):
             return "".join(self._render_section(key, row) for row in rows)
         inner = replace(self, parent=key)
@@ -97,13 +101,16 @@ class FactRenderer:
         return self.vocabulary.get(f"{table}:{position}:{key}") or self.vocabulary.get(f"{table}:{key}")
 
     def _find_code_name(self, key: str, code: str) -> str | None:
+        """Return the label of a coded value under `key`, or None if the vocabulary has none."""
         family = self.kind.partition(".")[0]
         return self.vocabulary.get(f"code:{family}.{key}:{code}") or self.vocabulary.get(f"code:{key}:{code}")
 
     def _rank_key(self, key: str) -> tuple[int, str]:
+        """Return the display sort key of a fact key."""
         return int(self._look_up("order", key) or 0), key
 
     def _find_label(self, key: str) -> str:
+        """Return the label of a fact key, or the key itself if it has none."""
         if _DATE.fullmatch(key):
             return format_date(date.fromisoformat(key))
         if codes := self.vocabulary.get(f"keyed-by:{self.parent}"):
@@ -111,6 +118,7 @@ class FactRenderer:
         return self._look_up("label", key) or key
 
     def _format_number(self, key: str, number: int) -> str:
+        """Format an integer as money, a change, a percentage or tenths, as the vocabulary specifies for its key."""
         by_code = f"keyed-by:{self.parent}" in self.vocabulary
         match self._look_up("format", self.parent if by_code else key):
             case "money":
@@ -124,6 +132,7 @@ class FactRenderer:
         return str(number)
 
     def _format_text(self, key: str, text: str) -> str:
+        """Format a string as a redaction placeholder, code label, time or date, or else return it unchanged."""
         if isinstance(text, Withheld):
             return "（已依法遮盖）"
         if name := self._find_code_name(key, text) or self._find_code_name(self.parent, text):

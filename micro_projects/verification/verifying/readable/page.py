@@ -56,6 +56,7 @@ class _Disclosure:
 
     @property
     def link(self) -> str:
+        """Return an HTML link to the entry's JSON file in the bundle."""
         return f'<a href="logs/{escape(self.log)}/disclosures/{self.index}.json">第 {self.index} 条</a>'
 
 
@@ -111,6 +112,7 @@ def _read_form(log: str, form: Mapping[str, Any]) -> _Disclosure:
 
 
 def _is_history(one: _Disclosure, project: str) -> bool:
+    """Return whether an entry belongs in the timeline of `project` (empty for a cycle) rather than the background."""
     subject_kind, _, code = one.subject.partition(":")
     if project and subject_kind in ("proposal", "project"):
         return f"{code}-".startswith(f"{project}-")
@@ -133,16 +135,19 @@ def _find_title(every: Sequence[_Disclosure], project: str) -> str:
 
 
 def _name_kind(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
+    """Return the HTML-escaped name of an entry's kind."""
     return escape(vocabulary.get(f"kind:{one.kind}", one.kind))
 
 
 def _name_part(name: str, vocabulary: Mapping[str, str]) -> str:
+    """Return the display name of an entry's part, or `name` itself if it has none."""
     stem, _, number = name.partition("-")
     label = vocabulary.get(f"part:{stem}")
     return f"{label}{number}" if label else name
 
 
 def _render_step(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
+    """Return the HTML timeline item for an entry, with its summary, files and facts."""
     code = escape(one.subject.partition(":")[2])
     byline = [format_instant(one.issued_at), _name_kind(one, vocabulary), code, one.link]
     html = f'<p class="soft">{" · ".join(filter(None, byline))}</p>\n<p>{escape(one.sentence)}</p>'
@@ -162,6 +167,7 @@ def _render_step(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
 
 
 def _render_notices(every: Sequence[_Disclosure], vocabulary: Mapping[str, str]) -> str:
+    """Return the HTML table of the notices among the entries, with their periods."""
     rows = []
     for one in every:
         period = one.facts.get("period")
@@ -179,6 +185,7 @@ def _render_notices(every: Sequence[_Disclosure], vocabulary: Mapping[str, str])
 
 
 def _render_postings(every: Sequence[_Disclosure], vocabulary: Mapping[str, str]) -> str:
+    """Return the HTML table of the ledger postings in the entries, in number order."""
     rows: dict[int, list[str]] = {}
     for one in every:
         listed = one.facts.get("postings")
@@ -197,6 +204,7 @@ def _render_postings(every: Sequence[_Disclosure], vocabulary: Mapping[str, str]
 
 
 def _render_objections(every: Sequence[_Disclosure]) -> str:
+    """Return HTML that lists each objection's entries under its code."""
     by_code: dict[str, list[_Disclosure]] = {}
     for one in every:
         if one.kind.startswith("objection.") and one.facts:
@@ -206,6 +214,7 @@ def _render_objections(every: Sequence[_Disclosure]) -> str:
 
 
 def _render_list(listed: Sequence[_Disclosure]) -> str:
+    """Return an HTML list of the entries' times, summaries and links; empty if there are none."""
     items = [
         f"<li>{format_instant(one.issued_at)} {escape(one.sentence)} {one.link}</li>\n" for one in listed
     ]
@@ -218,6 +227,7 @@ def _format_fingerprint(key: bytes) -> str:
 
 
 def _render_checkpoint(log: SignedLog) -> str:
+    """Return the HTML box with a log's size, root and key fingerprints."""
     lines = [("条目数", str(log.size)), ("根值", log.root.hex())]
     lines += [("密钥指纹", _format_fingerprint(key)) for key in sorted(set(log.keys))]
     listed = "".join(f'<div><dt>{label}</dt><dd class="hash">{value}</dd></div>' for label, value in lines)

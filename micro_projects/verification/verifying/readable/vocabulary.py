@@ -15,6 +15,7 @@ FILE = Path(__file__).with_name("vocabulary.json")
 
 @cache
 def load_revisions() -> list[dict[str, str]]:
+    """Return the revisions in `vocabulary.json`, oldest first."""
     revisions: list[dict[str, str]] = json.loads(FILE.read_text(encoding="utf-8"))
     return revisions
 

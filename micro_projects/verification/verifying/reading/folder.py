@@ -48,6 +48,10 @@ class FolderFiles:
         return data
 
     def _walk(self, folder: Path, prefix: str, depth: int) -> Iterator[tuple[str, int]]:
+        """Yield (path, size) for the files under `folder`.
+
+        Raises `Unreadable` for links, devices or exceeded limits.
+        """
         if depth > MOST_DEPTH:
             raise Unreadable(prefix, "path_long")
         try:
@@ -69,6 +73,7 @@ class FolderFiles:
 
 
 def _readable(name: str) -> str:
+    """Return a file name unchanged. Raises `Unreadable` if it is not valid UTF-8."""
     try:
         name.encode("utf-8")
     except UnicodeEncodeError:

@@ -98,6 +98,7 @@ class Site:
         raise Broken(path, "redirected")
 
     def _once(self, address: str, most: int, accept: str) -> bounded.Answer:
+        """Send one GET request within the remaining byte budget. Raises `Broken` or `Unreadable` on failure."""
         try:
             told = bounded.answer(
                 self._client, "GET", address, most=min(most, self._left), seconds=LONGEST, accept=accept

@@ -86,6 +86,7 @@ class ZipFiles:
         return data
 
     def _unpacked(self, path: str, member: _Member) -> bytes:
+        """Return a ZIP member's decompressed bytes. Raises `Broken` if its local header or data is invalid."""
         self._file.seek(member.offset)
         head = self._file.read(_LOCAL.size)
         if len(head) < _LOCAL.size or head[:4] != b"PK\x03\x04":
@@ -107,6 +108,7 @@ class ZipFiles:
         return data
 
     def _read_list(self, length: int) -> dict[str, _Member]:
+        """Read and validate the central directory; return the members by path. Raises `Unreadable`."""
         where = self._find_list(length)
         if where.files > MOST_FILES:
             raise Unreadable(self.name, "too_many_files", most=MOST_FILES)
@@ -128,6 +130,7 @@ class ZipFiles:
         return members
 
     def _find_list(self, length: int) -> _Listing:
+        """Locate the central directory from the end record of a ZIP of `length` bytes. Raises `Unreadable`."""
         start = max(0, length - _END.size - _FULL16)
         self._file.seek(start)
         tail = self._file.read(length - start)
@@ -145,6 +148,7 @@ class ZipFiles:
         return _Listing(count, size, offset)
 
     def _find_list64(self, end: int) -> _Listing:
+        """Locate the central directory from the ZIP64 records before offset `end`. Raises `Unreadable`."""
         self._file.seek(max(0, end - _LOCATOR.size))
         locator = self._file.read(_LOCATOR.size)
         if len(locator) < _LOCATOR.size or locator[:4] != b"PK\x06\x07":
@@ -160,6 +164,7 @@ class ZipFiles:
         return _Listing(count, size, offset)
 
     def _walk(self, listing: bytes, count: int) -> Iterator[_Member]:
+        """Yield the `count` validated members in the central directory's bytes. Raises `Unreadable`."""
         at = 0
         for _ in range(count):
             if len(listing) - at < _CENTRAL.size or listing[at : at + 4] != b"PK\x01\x02":
@@ -176,6 +181,7 @@ class ZipFiles:
             raise Unreadable(self.name, "not_a_zip")
 
     def _refuse(self, member: _Member, flags: int, made: int, attributes: int, disk: int) -> None:
+        """Raise `Unreadable` if a ZIP member is encrypted, a link, unsupported or suspiciously compressed."""
         shown = member.name.decode("utf-8", "replace")
         if flags & _ENCRYPTED:
             raise Unreadable(shown, "encrypted")
