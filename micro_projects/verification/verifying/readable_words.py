@@ -37,7 +37,7 @@ READABLE: Mapping[str, tuple[str, str]] = {
     ),
     "table_earlier": (
         "与较早版本的程序从日志生成的一致，但那个版本有读错的地方；请以日志为准，或重新下载",
-        "is what an earlier version made of the log, which it partly misread: go by the log, or download anew",
+        "is what an earlier version made of the log, which it partly misread: go by the log, or download again",
     ),
     "table_not_made": (
         "本程序不能由日志重新生成这个文件，内容没有证明",

@@ -16,7 +16,7 @@ SUCCESSION: Mapping[str, tuple[str, str]] = {
     "no_handover": (
         "签名的不是您已知的那把钥匙；日志自称换过钥匙，但这里没有交接的证明。请重新下载证据包，或者用新贴出的公示单核对",
         "the key that you know did not sign it; the log says that its key was replaced, and nothing here proves that. "
-        "Download the bundle again, or check against a newer sheet",
+        "Download the bundle again, or check against a newer printed notice",
     ),
     "other_log": ("是另一本日志的检查点：%(origin)s", "is the checkpoint of another log: %(origin)s"),
     "predecessor_missing": ("它所接续的日志%(log)s不在这里", "log %(log)s, which it continues, is not here"),

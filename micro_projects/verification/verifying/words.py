@@ -52,7 +52,7 @@ WORDS: Mapping[str, tuple[str, str]] = {
     "version": ("版本%(version)s，本程序只读版本1", "version %(version)s; only version 1 is read"),
     "known_unreadable": (
         "读不懂这个检查点；请给出检查点文件、“条数:根哈希”或公示单二维码的完整网址",
-        "not a checkpoint: give a note's file, SIZE:ROOTHEX, or a sheet's whole address",
+        "not a checkpoint: give a note's file, SIZE:ROOTHEX, or the full URL from a notice's QR code",
     ),
     "unexpected": ("检查中断（%(kind)s），不能算通过", "the check broke off (%(kind)s); nothing is passed"),
     # URLs
@@ -74,7 +74,7 @@ WORDS: Mapping[str, tuple[str, str]] = {
     "file_more": ("manifest.json 没有这个文件", "is not named in manifest.json"),
     "left_out": (
         "证据包里没有这个文件：被拿掉了，或者生成它的版本较早；请重新下载",
-        "is not in the bundle: it was taken out, or an earlier version made none; download anew",
+        "is not in the bundle: it was taken out, or an earlier version made none; download again",
     ),
     "manifest_log": ("关于日志%(log)s的条数或根与检查点不符", "says another size or root of log %(log)s"),
     "manifest_of": ("“%(of)s”在公开条目里找不到", "no disclosure is about “%(of)s”"),
@@ -137,8 +137,8 @@ WORDS: Mapping[str, tuple[str, str]] = {
         "公钥是随这份材料来的，单凭它不能证明这是真的日志：谁都能用自己的钥匙另做一份。"
         "请把公钥指纹%(fingerprint)s和公示单上印的对照，或用 --at-least 给出公示单二维码里的地址",
         "the key came with what was checked and proves nothing by itself: anybody can sign another log with a key "
-        "of their own. Compare its fingerprint %(fingerprint)s with the one printed on a sheet, or give the "
-        "address in a sheet's QR code as --at-least",
+        "of their own. Compare its fingerprint %(fingerprint)s with the one printed on a notice, or give the "
+        "URL in a notice's QR code as --at-least",
     ),
     "known_other_key": (
         "已知的检查点不是这些公钥签的",
@@ -154,11 +154,14 @@ WORDS: Mapping[str, tuple[str, str]] = {
         "has %(size)s entries, the checkpoint you know has %(known)s: an old log was replayed",
     ),
     **SUCCESSION,
-    "sheet_content": ("与纸上的内容哈希不符", "is not what the sheet says"),
-    "sheet_entry_missing": ("纸上的第%(index)s条不在这里", "entry %(index)s of the sheet is not here"),
+    "sheet_content": ("与纸上的内容哈希不符", "is not what the printed notice says"),
+    "sheet_entry_missing": (
+        "纸上的第%(index)s条不在这里",
+        "entry %(index)s of the printed notice is not here",
+    ),
     "sheet_key": (
         "没有公钥的指纹是纸上的%(fingerprint)s",
-        "no key has the sheet's fingerprint %(fingerprint)s",
+        "no key has the printed notice's fingerprint %(fingerprint)s",
     ),
     # corrections
     "corrected_missing": ("被更正的第%(index)s条不在这里", "entry %(index)s, which it corrects, is not here"),
@@ -169,7 +172,7 @@ WORDS: Mapping[str, tuple[str, str]] = {
     "points_ahead": ("更正指向后面的第%(index)s条", "corrects entry %(index)s, which is not before it"),
     # facts
     "more": ("另有%(count)s处", "and %(count)s more"),
-    "no_facts": ("机读内容缺失或不可信，不能核对", "its facts are withheld or not what was hashed"),
+    "no_facts": ("机读内容缺失或不可信，不能核对", "its facts are redacted or not what was hashed"),
     "rests_withheld": ("所依据的条目缺少机读内容", "rests on facts that are not here"),
     "older_rules": ("按当时的规则公开，还没有这一项", "was disclosed under earlier rules, without this"),
     # period and gate

@@ -1,4 +1,4 @@
-// The address a sheet's QR code holds: BASE/v/<log>/<index>#h=…&s=…&r=…&k=… (docs/evidence.md).
+// The address a sheet's QR code holds: BASE/v/<log>/<index>#h=…&s=…&r=…&k=… (docs/reference/evidence-bundle.md).
 import { Fault, unhex } from "./bytes.js";
 
 /** {base, log, index, paper} of an address; null when it is none. `paper` is null without a fragment. */

@@ -8,7 +8,7 @@ import { ledgerAgrees, pageAgrees } from "./readable.js";
 
 const PATIENCE = 20000; // milliseconds for one answer
 
-/** A server that shows the log at the addresses of docs/log.md. */
+/** A server that shows the log at the addresses of docs/reference/log-format.md. */
 export class Server {
   constructor(base, log, index) {
     Object.assign(this, { base, log, index, whole: true });

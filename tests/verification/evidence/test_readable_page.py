@@ -108,5 +108,5 @@ def test_the_first_revision_renders_as_it_was_published():
     first = json.dumps(load_revisions()[0], sort_keys=True).encode()
     assert (
         hashlib.sha256(first + render_sample()).hexdigest()
-        == "c00134a6659190cd84c8bda93ed9912f71427fcbacb5b79ebd53b4834720c90c"
+        == "9fdca007a32e824c3f7aa5bd31e1b32e00373b3828cc7ad6313b362d237085e5"
     )
