@@ -1,4 +1,4 @@
-"""Whether the settings of channels name what there is."""
+"""Doctor checks for the delivery channel settings."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.kernel.check_result import Finding
 
 
 def robots() -> Iterator[Finding]:
-    """Each group robot is a community's; before the district is founded there is none to compare with."""
+    """Yield a finding for each WECOM_ROBOTS code that is not a community; none before initial setup."""
     known = {place.code for place in places.communities()}
     for code in sorted(queries.robots().keys() - known) if known else ():
         yield Finding("settings", f"MICRO_PROJECTS_WECOM_ROBOTS names {code}, which is no community's code")

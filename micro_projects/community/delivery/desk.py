@@ -1,4 +1,4 @@
-"""What a community's worker hands out on paper: one statement."""
+"""Task list items for notice slips that community workers must hand out (one query)."""
 
 from __future__ import annotations
 
@@ -13,7 +13,9 @@ PRINT = N_("%(place)s：%(number)s 位居民收不到通知，请打印通知条
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """A line for each community where somebody hears of something only on paper, with the first day that ends."""
+    """Return a task for each of the worker's communities with slips to print, due at the earliest announcement's
+    expiry.
+    """
     paths = [h.path for h in actor.holdings if h.role == "worker"]
     found: dict[str, DeskItem] = {}
     for one in paper_queries.open_below(paths, now):

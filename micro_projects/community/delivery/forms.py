@@ -1,4 +1,4 @@
-"""How somebody wants to hear: shape only."""
+"""The notification preferences form."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.web.forms import Form, at_most, to_half_width
 
 
 class Choose(Form):
-    """Channel, its address where the roll has none, and how much."""
+    """Delivery channel, e-mail and WeCom addresses, and which notifications to forward."""
 
     channel = RadioField(_l("通知设置"), [Optional()])
     mail = StringField(

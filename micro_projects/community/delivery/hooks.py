@@ -1,4 +1,4 @@
-"""What delivery answers to the packages below it."""
+"""Hook implementations of the delivery package."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the clock does: tells a roll what everybody is told, and puts letters into the queue when their hour comes."""
+"""Scheduled jobs that deliver announcements and queue due notifications for sending."""
 
 from __future__ import annotations
 
@@ -15,29 +15,30 @@ from micro_projects.extensions import db
 from micro_projects.kernel.jobs import Due, Job
 
 AT_ONCE = 500
-_OPEN = select(Announcement).where(text("NOT done"))  # in the words of its index, or SQLite passes that by
+# must match the partial index's text, or SQLite ignores the index
+_OPEN = select(Announcement).where(text("NOT done"))
 _WAITING = Letter.tell_at.is_not(None)
 
 
 def open_announcements(now: datetime) -> Iterator[Due]:
-    """Those that somebody was not told yet."""
+    """Yield a due item for the next batch of each unfinished announcement."""
     for one in db.session.scalars(_OPEN.order_by(Announcement.id).limit(AT_ONCE)):
         yield Due(f"{one.id}:{one.after}", one.at)
 
 
 def tell(due: Due, now: datetime) -> None:
-    """The next people of one."""
+    """Deliver the next batch of the announcement named by `due`."""
     actions.tell_next(db.session.get_one(Announcement, int(due.key.partition(":")[0])), now)
 
 
 def letters(now: datetime) -> Iterator[Due]:
-    """Letters whose hour has come: each stands for as many as one act sends on."""
+    """Yield a due item for each batch of `rules.SENT_ON` notifications that are ready to be forwarded."""
     for person, letter, at in queries.letters_due(now, AT_ONCE)[:: rules.SENT_ON]:
         yield Due(f"{person}:{letter}", at or now)
 
 
 def send_on(due: Due, now: datetime) -> None:
-    """To whom that one is, and to those who have waited longest."""
+    """Queue the notifications of the person named by `due`, and of those who have waited longest."""
     others = {person for person, _, _ in queries.letters_due(now, rules.SENT_ON)}
     actions.send_on(int(due.key.partition(":")[0]), now, others)
 

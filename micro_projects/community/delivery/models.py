@@ -1,4 +1,4 @@
-"""How people want to hear, what everybody in a place is told, and each message on its way."""
+"""Notification preferences, announcements and the outgoing message queue."""
 
 from datetime import datetime
 
@@ -9,19 +9,19 @@ from micro_projects.extensions import Base
 
 
 class DeliveryChoice(Base):
-    """What somebody chose; whoever has no row hears by SMS of votes and of what waits for them."""
+    """A person's notification preferences. Without a row, they get votes and deadlines by SMS."""
 
     __tablename__ = "delivery_choice"
 
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
     channel: Mapped[str]
-    """A key of `rules.CHANNELS`; empty: only here, in the inbox."""
+    """A key of `rules.CHANNELS`, or empty for the inbox only."""
     least: Mapped[int]
-    """The lightest letters that are sent on: a key of `letters.rules.WEIGHTS`."""
+    """Minimum weight of notifications to forward: a key of `letters.rules.WEIGHTS`."""
 
 
 class Announcement(Base):
-    """Something that everybody on a community's roll is told, some hundred people at a time."""
+    """A message to everyone on a community's roll, delivered in batches."""
 
     __tablename__ = "announcement"
     __table_args__ = (
@@ -30,24 +30,24 @@ class Announcement(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     key: Mapped[str] = mapped_column(unique=True)
-    """What it is about and which of its occasions: nobody is told twice."""
+    """Subject id and occasion; unique, so that nothing is announced twice."""
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"))
     msgid: Mapped[str]
     facts: Mapped[str]
     url: Mapped[str]
     but: Mapped[str]
-    """Who is left out: a question that `subject_id` answers with roll entries; empty: nobody."""
+    """Kind of the `find_excluded_recipients` hook that lists roll entries to skip; empty for none."""
     at: Mapped[datetime]
     until: Mapped[datetime]
-    """When it says nothing any more."""
+    """When the announcement expires."""
     after: Mapped[int]
-    """The last roll entry that was told."""
+    """Id of the last roll entry processed."""
     done: Mapped[bool]
 
 
 class Dispatch(Base):
-    """One message to one person, or to a community's group, by one channel."""
+    """An outgoing message to one person, or to a community's WeCom group, on one channel."""
 
     __tablename__ = "dispatch"
     __table_args__ = (
@@ -67,22 +67,22 @@ class Dispatch(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     key: Mapped[str] = mapped_column(unique=True)
-    """Told to the provider as well, so that a message sent again after a broken line is known there."""
+    """Idempotency key, also passed to the provider so that it can recognise a retry."""
     person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     place_id: Mapped[int | None] = mapped_column(ForeignKey("place.id"))
     channel: Mapped[str]
     said: Mapped[str]
-    """Canonical JSON: sentences with what fills them and where they lead; never a ballot's choice."""
+    """Canonical JSON list of lines (message id, values, URL); never contains a ballot's choices."""
     at: Mapped[datetime]
     until: Mapped[datetime | None]
     state: Mapped[str]
     tries: Mapped[int]
     next_at: Mapped[datetime | None]
-    """Not before then; empty once it is over."""
+    """Earliest time of the next attempt; None once finished."""
     sent_at: Mapped[datetime | None]
     error: Mapped[str]
-    """What the channel answered last."""
+    """The provider's latest error."""
     activation_id: Mapped[int | None] = mapped_column(ForeignKey("activation.id"))
-    """The code that it brings."""
+    """The activation code that the message carries."""
     sealed: Mapped[bytes | None]
-    """That code, encrypted under the person's key, while the message waits; then nothing."""
+    """That code, encrypted with the person's key; cleared when the message is finished."""

@@ -1,4 +1,4 @@
-"""Slips of paper with what everybody is told, for whom no message reaches: printed, noted, printed again."""
+"""Printed notice slips for residents whom an announcement cannot reach electronically."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 
 def next_doors(announcement: Announcement) -> list[OnPaper]:
-    """For whom the next file is: whole households, as many as somebody hands out in a morning."""
+    """Return the residents for the next print batch: up to `rules.SLIPS` complete households."""
     told: list[OnPaper] = []
     for number, (_door, people) in enumerate(
         groupby(paper_queries.waiting(announcement), lambda one: one.door)
@@ -43,13 +43,13 @@ def next_doors(announcement: Announcement) -> list[OnPaper]:
 
 
 def said(announcement: Announcement, lang: str) -> str:
-    """What people are told."""
+    """Return the announcement's text in the language `lang`."""
     facts: Any = canonical.load(announcement.facts.encode())
     return format_message(announcement.msgid if lang == "zh" else _(announcement.msgid), facts, lang)
 
 
 def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> bytes:
-    """The PDF, the same bytes for the same people: a slip for each door."""
+    """Render a reproducible PDF with one notice slip per household of the residents in `told`."""
     names = paper_queries.names(told)
     doors = {one.door: one for one in told}.values()
     base = current_app.extensions["settings"].base_url
@@ -72,7 +72,10 @@ def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> 
 
 
 def note(by: Actor, place: Place, announcement: Announcement, told: Sequence[OnPaper], now: datetime) -> None:
-    """They are told: no slip is printed for them again, but by asking for this file once more."""
+    """Record that slips were printed for the residents in `told`, so that later batches skip them.
+
+    Raises `Refused` if any already has one.
+    """
     permit(by, "delivery.print", place.id, place.path)
     still = {one.person_id for one in paper_queries.waiting(announcement, [one.person_id for one in told])}
     require(told and all(one.person_id in still for one in told), rules.PRINTED_ALREADY)

@@ -1,4 +1,4 @@
-"""Whom no message reaches: they hear by a slip of paper, one for each household."""
+"""Queries for residents who need a printed notice slip, one per household."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from micro_projects.extensions import db
 
 
 class OnPaper(NamedTuple):
-    """Somebody to be told by a slip."""
+    """A resident to be notified by a printed slip."""
 
     person_id: int
     grid: str
@@ -30,15 +30,16 @@ class OnPaper(NamedTuple):
 
     @property
     def door(self) -> tuple[str, str, int]:
-        """Who shares one slip: a household; where none is known, one person."""
+        """Return the key of those who share one slip: the household, or the person if it is unknown."""
         return self.grid, self.household, 0 if self.household else self.person_id
 
 
 def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
-    """On the roll since then, without an account that reads letters, and reached by no message nor slip.
+    """Return the conditions for a roll entry that needs a slip: no active account, no working address and no slip
+    yet.
 
-    Whether somebody has voted is not asked: whoever hands slips out would learn it. So of a reminder, which leaves
-    voters out, it counts whether the first message of its matter failed.
+    Having voted is deliberately not checked, as whoever hands out slips would learn it. For a reminder, which skips
+    voters, failure of the subject's first message is therefore used instead.
     """
     account = select(Account.person_id).where(
         Account.person_id == RollEntry.person_id, Account.closed_at.is_(None), Account.password_hash != ""
@@ -61,7 +62,7 @@ def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
 
 
 def _at_their_doors(chosen: Select[RollEntry]) -> list[OnPaper]:
-    """In the order in which somebody walks from door to door."""
+    """Run the roll entry query and return its residents in door-to-door order."""
     grid = get_alias(Place, "grid")
     query = chosen.with_only_columns(RollEntry.person_id, func.coalesce(grid.name, ""), RollEntry.household)
     query = query.outerjoin(grid, grid.id == RollEntry.grid_id)
@@ -71,13 +72,15 @@ def _at_their_doors(chosen: Select[RollEntry]) -> list[OnPaper]:
 
 
 def announcement(place_id: int, key: str, now: datetime) -> Announcement | None:
-    """What a community is being told, while it says something."""
+    """Return a community's unexpired announcement with this key, or None."""
     query = select(Announcement).where(Announcement.place_id == place_id, Announcement.until > now)
     return db.session.scalar(query.where(Announcement.key == key))
 
 
 def waiting(announcement: Announcement, among: Sequence[int] | None = None) -> list[OnPaper]:
-    """Who was not told of it yet; `among` these people only."""
+    """Return the residents who still need a slip for the announcement, optionally only those `among` these person
+    ids.
+    """
     query = select(RollEntry).join(
         Announcement, and_(Announcement.id == announcement.id, *_not_told(open_channels()))
     )
@@ -85,7 +88,7 @@ def waiting(announcement: Announcement, among: Sequence[int] | None = None) -> l
 
 
 def printed(announcement: Announcement, at: datetime) -> list[OnPaper]:
-    """For whom slips were printed together."""
+    """Return the residents whose slips for the announcement were printed in the batch at time `at`."""
     return _at_their_doors(
         select(RollEntry)
         .join(Dispatch, Dispatch.person_id == RollEntry.person_id)
@@ -99,7 +102,7 @@ def _slips_of(key: Any) -> list[ColumnElement[bool]]:
 
 
 class Open(NamedTuple):
-    """Something that residents are still to be told, and for how many no slip is printed yet."""
+    """An active announcement and the number of residents who still need a slip."""
 
     announcement: Announcement
     place: Place
@@ -107,7 +110,7 @@ class Open(NamedTuple):
 
 
 def open_below(paths: Sequence[str], now: datetime) -> list[Open]:
-    """All of it below these paths, what ends first first."""
+    """Return the active announcements with unprinted slips in or below these area paths, earliest expiry first."""
     if not paths:
         return []
     return [
@@ -139,7 +142,7 @@ class Batch(NamedTuple):
 
 
 def batches(place_id: int, now: datetime) -> list[Batch]:
-    """What was printed of what still holds, the newest first."""
+    """Return the printed batches of a community's unexpired announcements, newest first."""
     query = (
         select(Announcement, Dispatch.at, func.count(Dispatch.id))
         .join(Dispatch, and_(*_slips_of(Announcement.key), Dispatch.at >= Announcement.at))
@@ -151,5 +154,5 @@ def batches(place_id: int, now: datetime) -> list[Batch]:
 
 
 def names(told: Sequence[OnPaper]) -> Mapping[int, str]:
-    """Names of those alone who have no household on the roll: the others are found by their door."""
+    """Return the real names, by person id, of residents without a household; the others' slips show the household."""
     return people.secrets([one.person_id for one in told if not one.household], "name")

@@ -1,4 +1,4 @@
-"""Slips for whom no message reaches, printed by a community's worker."""
+"""Views for community workers to print notice slips."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/delivery/<place>")
 @allow("delivery.print")
 def slips(place: str) -> Any:
-    """What residents are being told, and how many only hear of it on paper."""
+    """Show a community's active announcements, the slips still to print and the printed batches."""
     return _page(_mine(place))
 
 
 @bp.post("/delivery/<place>")
 @allow("delivery.print")
 def print_slips(place: str) -> Any:
-    """The next file, noted as handed out; or one that was printed, once more."""
+    """Return the next batch of slips as a PDF and record it as printed, or reprint an earlier batch."""
     where = _mine(place)
     try:
         about = _announcement(where)

@@ -1,4 +1,4 @@
-"""Reading choices, announcements and messages on their way."""
+"""Queries for notification preferences, announcements and outgoing messages."""
 
 from __future__ import annotations
 
@@ -31,29 +31,31 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 
 CODE = "code"
-"""As what a code on its way is sealed."""
+"""Field kind under which a queued code is encrypted."""
 
 
 def channels() -> frozenset[str]:
-    """What this installation can send by."""
+    """Return the names of the configured delivery channels."""
     found: frozenset[str] = current_app.extensions["settings"].channels
     return found
 
 
 class Chosen(NamedTuple):
-    """How somebody hears outside."""
+    """A person's delivery channel and the minimum notification weight to forward."""
 
     channel: str
     least: int
 
 
 def choice(person_id: int) -> Chosen:
-    """What somebody chose; else by SMS what waits for them, and votes."""
+    """Return a person's notification preferences; the default is SMS for deadlines and votes."""
     return choices([person_id])[person_id]
 
 
 def choices(person_ids: Sequence[int]) -> dict[int, Chosen]:
-    """The same of each of these; SMS stands in for a channel whose address was deleted since."""
+    """Return notification preferences by person id, falling back to SMS if the chosen channel's address was
+    deleted.
+    """
     own = {
         row.person_id: Chosen("sms" if row.channel and not is_kept else row.channel, row.least)
         for row, is_kept in db.session.execute(*_select_choices(person_ids))
@@ -71,24 +73,24 @@ def _select_choices(person_ids: Sequence[int]) -> Select[DeliveryChoice, bool]:
 
 
 def address(person_id: int, channel: str) -> str:
-    """Where a channel reaches somebody; empty when that is not known."""
+    """Return a person's decrypted address for a channel, or "" if there is none."""
     return people.secret(person_id, ADDRESSES[channel]) or ""
 
 
 def letters_due(now: datetime, most: int) -> Sequence[Row[int, int, datetime | None]]:
-    """The letters whose hour came first: whose, which, and when."""
+    """Return (person id, notification id, time) for up to `most` notifications due for forwarding, oldest first."""
     query = select(Letter.person_id, Letter.id, Letter.tell_at).where(Letter.tell_at <= now)
     return db.session.execute(query.order_by(Letter.tell_at).limit(most)).all()
 
 
 def waiting_letters(person_id: int, *others: int) -> Sequence[Letter]:
-    """Letters that were not sent on yet, the weightiest first."""
+    """Return these people's notifications that have not been forwarded yet, highest weight first."""
     query = select(Letter).where(Letter.person_id.in_([person_id, *others]), Letter.tell_at.is_not(None))
     return db.session.scalars(query.order_by(Letter.weight.desc(), Letter.id)).all()
 
 
 def replaced(letter_ids: Collection[int]) -> set[int]:
-    """Which of these letters a later one to the same person has made untrue."""
+    """Return the ids of those notifications that a later one to the same person supersedes."""
     rows = db.session.execute(*_select_replaced(list(letter_ids))) if letter_ids else ()
     return {id_ for id_, new, old in rows if replaces(json.loads(new), json.loads(old))}
 
@@ -106,18 +108,18 @@ def _select_replaced(letter_ids: Sequence[int]) -> Select[int, str, str]:
 
 
 def announced(keys: Sequence[str]) -> set[str]:
-    """Which of these occasions people were told of, or are being told."""
+    """Return those of `keys` for which an announcement exists."""
     return set(db.session.scalars(select(Announcement.key).where(Announcement.key.in_(keys))))
 
 
 def over(keys: Collection[str], now: datetime) -> set[str]:
-    """Which of these occasions say nothing any more."""
+    """Return those of `keys` whose announcement has expired."""
     query = select(Announcement.key).where(Announcement.key.in_(keys), Announcement.until <= now)
     return set(db.session.scalars(query)) if keys else set()
 
 
 class OnRoll(NamedTuple):
-    """Somebody to be told what everybody is told."""
+    """A recipient of an announcement."""
 
     entry_id: int
     person_id: int
@@ -125,7 +127,7 @@ class OnRoll(NamedTuple):
 
 
 def next_entries(announcement: Announcement, limit: int) -> Sequence[OnRoll]:
-    """The next people on the place's roll."""
+    """Return the next `limit` roll entries that the announcement has not reached yet."""
     return [
         OnRoll(*row)
         for row in db.session.execute(
@@ -152,18 +154,18 @@ def _select_next_entries(place_id: int, after: int, *, limit: int) -> Select[int
 
 
 def due(now: datetime, limit: int) -> Sequence[Dispatch]:
-    """Messages whose time has come, the longest waiting first."""
+    """Return up to `limit` outgoing messages that are due, longest waiting first."""
     query = select(Dispatch).where(Dispatch.next_at <= now).order_by(Dispatch.next_at, Dispatch.id)
     return db.session.scalars(query.limit(limit)).all()
 
 
 def by_ids(ids: Sequence[int]) -> dict[int, Dispatch]:
-    """These messages."""
+    """Return outgoing messages by id."""
     return {one.id: one for one in db.session.scalars(select(Dispatch).where(Dispatch.id.in_(ids)))}
 
 
 def addresses(messages: Sequence[Dispatch]) -> dict[int, str]:
-    """Where each message goes, by its id: a statement for each channel."""
+    """Return each message's destination ("" if unknown) by message id, with one query per channel."""
     found: dict[int, str] = {}
     for channel, kind in ADDRESSES.items():
         mine = {one.id: one.person_id for one in messages if one.channel == channel and one.person_id}
@@ -178,21 +180,21 @@ def addresses(messages: Sequence[Dispatch]) -> dict[int, str]:
 
 
 def keys(person_ids: Sequence[int]) -> dict[int, bytes]:
-    """The wrapped data keys of these people; nobody's who was erased."""
+    """Return the wrapped data keys by person id, omitting erased people."""
     query = select(PersonKey.person_id, PersonKey.wrapped)
     query = query.where(PersonKey.person_id.in_(person_ids))
     return {row[0]: row[1] for row in db.session.execute(query) if row[1] is not None}
 
 
 class Code(NamedTuple):
-    """What a message brings; `to`: a telephone that is on no roll yet."""
+    """A decrypted code; `to` is a phone number that is not on a roll yet, or ""."""
 
     code: str
     to: str
 
 
 def codes(messages: Sequence[Dispatch]) -> dict[int, Code]:
-    """The plain codes that these messages bring, by message; of codes that ended since, nothing."""
+    """Return the decrypted codes by message id, omitting those since used or cancelled."""
     sealed = {one.id: one for one in messages if one.sealed is not None}
     if not sealed:
         return {}
@@ -211,7 +213,7 @@ def codes(messages: Sequence[Dispatch]) -> dict[int, Code]:
 
 
 class Counted(NamedTuple):
-    """How many messages of a channel came to what."""
+    """The number of messages in one state on one channel."""
 
     channel: str
     state: str
@@ -219,7 +221,7 @@ class Counted(NamedTuple):
 
 
 def _within(paths: Sequence[str] | None) -> ColumnElement[bool]:
-    """To a group in one of these places, or to somebody who lives or has an office there; None: anywhere."""
+    """Return the condition that a message goes to a group, resident or role holder in these areas (None: anywhere)."""
     if paths is None:
         return true()
     there = select(Place.id).where(in_or_below(Place.path, paths))
@@ -229,7 +231,7 @@ def _within(paths: Sequence[str] | None) -> ColumnElement[bool]:
 
 
 def counts(since: datetime, paths: Sequence[str] | None = None) -> list[Counted]:
-    """By channel and state, since a moment; of some places only."""
+    """Return message counts by channel and state since a time, optionally limited to the areas under `paths`."""
     query = select(Dispatch.channel, Dispatch.state, func.count()).where(Dispatch.at >= since, _within(paths))
     rows = db.session.execute(query.group_by(Dispatch.channel, Dispatch.state).order_by(Dispatch.channel))
     return [Counted(*row) for row in rows]
@@ -238,7 +240,7 @@ def counts(since: datetime, paths: Sequence[str] | None = None) -> list[Counted]
 def given_up(
     since: datetime, limit: int, paths: Sequence[str] | None = None
 ) -> Sequence[tuple[Dispatch, str | None]]:
-    """Messages that did not arrive, newest first, with whose they were as others read it."""
+    """Return undeliverable messages with their recipients' public names, newest first."""
     query = (
         select(Dispatch, Person.public_name)
         .outerjoin(Person, Person.id == Dispatch.person_id)
@@ -250,6 +252,6 @@ def given_up(
 
 
 def robots() -> Mapping[str, str]:
-    """By place: the key of its group's robot."""
+    """Return the WeCom group webhook keys by community code."""
     found: Mapping[str, str] = current_app.extensions["settings"].robots
     return found

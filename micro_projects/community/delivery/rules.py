@@ -1,4 +1,4 @@
-"""When a message may leave, how often it is tried, what a channel is called. Pure."""
+"""Pure delivery rules: channel labels, quiet hours, retries and length limits."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ CHANNELS = {
     "wecom": N_("企业微信"),
 }
 ROBOT, GROUP = "robot", N_("企业微信群")
-"""A community's group in WeCom: told what everybody is told."""
+"""The channel for a community's WeCom group, which receives announcements."""
 PAPER, SLIP = "paper", N_("通知条")
-"""Slips for whom none of them reaches."""
+"""The channel for printed slips, for residents whom no other channel reaches."""
 STATES = {
     "waiting": N_("待发送"),
     "sent": N_("已发送"),
@@ -24,31 +24,31 @@ STATES = {
     "late": N_("已过期，未发送"),
 }
 PAUSES = tuple(timedelta(minutes=m) for m in (1, 5, 30, 120, 480, 1440))
-"""After each try that failed for a reason that may pass; then it is given up."""
+"""Delays after each temporary failure; after the last, the message is abandoned."""
 ASKED, WAITED = "asked-", timedelta(hours=1)
-"""How the key of a message begins that somebody waits for, and for how long they do."""
+"""Key prefix of messages that the recipient is waiting for, and how long they bypass quiet hours."""
 AHEAD = timedelta(days=7)
-"""It stands in the queue as if it had waited so long: before all that goes to a whole roll."""
+"""How far such a message is backdated in the queue, to get ahead of bulk announcements."""
 BEGAN = "began"
-"""The first occasion of something that people are reminded of later."""
+"""Occasion name of a subject's first announcement, as opposed to its reminders."""
 ANNOUNCED = "announcement"
-"""Among the facts of what everybody is told: its key, by which a message that waited is known to be outdated."""
+"""Name of the fact that holds an announcement's key, used to drop queued messages once it expires."""
 PRIVATE = N_("您的申请有新进展，请登录查看消息；没有账号的，请凭当时的编号或查询码查看。")
 PRIVATE_UNTIL = N_("您的申请有新进展，请在%(due)s前登录查看消息；没有账号的，请凭当时的编号或查询码查看。")
 SENT_ON = 50
-"""To about so many people one act sends their letters on."""
+"""Notifications forwarded per transaction."""
 APART = 4
-"""Matters that get an SMS each, for who has no inbox in which to read the rest."""
+"""Number of notifications sent as separate SMS to someone who has no inbox to read the rest in."""
 AT_ONCE = 150
-"""Roll entries told in one act."""
+"""Roll entries processed per transaction."""
 
 SMS_LENGTH = 480
-"""Characters: providers refuse more than 500, with the signature that they add."""
+"""Maximum characters; providers reject more than 500 including the signature they add."""
 WECOM_BYTES = 2048
-"""WeCom cuts a text after so many."""
+"""WeCom truncates longer text."""
 
 SLIPS = 200
-"""Slips in one file: what can be cut and handed out in a morning."""
+"""Slips per PDF: about what one person can cut and hand out in a morning."""
 
 PRINTED_ALREADY = Refusal(
     "notice_slips_printed",
@@ -65,7 +65,7 @@ NO_CHANNEL = Refusal("no_such_channel", N_("现在不能用这种方式通知您
 
 
 def awake(at: datetime, zone: tzinfo) -> datetime:
-    """The first moment from `at` on at which people may be disturbed: between 8 and 21 o'clock."""
+    """Return the earliest time from `at` that is within sending hours (8:00 to 21:00 in `zone`)."""
     there = at.astimezone(zone)
     if there.time() < time(8):
         return there.replace(hour=8, minute=0, second=0, microsecond=0).astimezone(at.tzinfo)
@@ -76,14 +76,16 @@ def awake(at: datetime, zone: tzinfo) -> datetime:
 
 
 def may_leave(key: str, written: datetime, at: datetime, zone: tzinfo) -> datetime:
-    """The same for one message: who waits for theirs is not disturbed by it."""
+    """Return the earliest time from `at` to send a message; a recent one that the recipient awaits ignores quiet
+    hours.
+    """
     return at if key.startswith(ASKED) and at - written < WAITED else awake(at, zone)
 
 
 def ran_out(facts: Mapping[str, Any], written: datetime, at: datetime) -> bool:
-    """Whether the last time that a message names, as it is kept, has passed while it waited.
+    """Return whether the latest time in a message's stored facts passed while it was queued.
 
-    Never with the fact `late_too`: what it asks for is needed after that time as well.
+    Always false with the fact `late_too`, which marks a request that still applies after its deadline.
     """
     if facts.get("late_too"):
         return False
@@ -92,7 +94,10 @@ def ran_out(facts: Mapping[str, Any], written: datetime, at: datetime) -> bool:
 
 
 def replaces(later: Mapping[str, Any], earlier: Mapping[str, Any]) -> bool:
-    """By the facts of two letters of one page: a meeting that is moved ends what names its time, one cancelled all."""
+    """Return whether a later notification supersedes an earlier one for the same URL, given their facts.
+
+    A rescheduled meeting supersedes those that give a meeting time; a cancellation supersedes all.
+    """
     return bool(later.get("instead")) and (_names_a_meeting(earlier) or not _names_a_meeting(later))
 
 
@@ -101,7 +106,7 @@ def _names_a_meeting(facts: Mapping[str, Any]) -> bool:
 
 
 def discreet(facts: Mapping[str, Any], written: datetime) -> dict[str, Any]:
-    """All that leaves of a letter with the fact `private`: that it is there, and its `due` if that is to come."""
+    """Return the generic outgoing line for a notification marked `private`, revealing only a future deadline."""
     due = facts.get("due")
     if due and datetime.fromisoformat(due["instant"]) > written:
         return {"facts": {"due": due}, "msgid": PRIVATE_UNTIL, "url": "/letters"}
@@ -109,22 +114,25 @@ def discreet(facts: Mapping[str, Any], written: datetime) -> dict[str, Any]:
 
 
 def fits(channel: str, text: str) -> bool:
-    """Whether a channel takes all of a text."""
+    """Return whether the text is within the channel's length limit."""
     if channel == "sms":
         return len(text) <= SMS_LENGTH
     return channel == "mail" or len(text.encode()) <= WECOM_BYTES
 
 
 def shortened(text: str, kept: int) -> str:
-    """So many characters of each end, which say what happened and what to do: between them somebody is quoted."""
+    """Shorten text to `kept` characters at each end.
+
+    The middle is usually a quotation, and the ends carry the news.
+    """
     return f"{text[:kept]}……{text[-kept:]}" if len(text) > 2 * kept + 2 else text
 
 
 def first_try(key: str, now: datetime, zone: tzinfo) -> datetime:
-    """A new message's place in the queue."""
+    """Return a new message's first attempt time: backdated if the recipient is waiting, else the next sending hour."""
     return now - AHEAD if key.startswith(ASKED) else awake(now, zone)
 
 
 def next_try(tries: int, now: datetime) -> datetime | None:
-    """When a message is tried again that failed for the `tries`th time; never, when that was the last."""
+    """Return the time to retry after `tries` failed attempts, or None to give up."""
     return now + PAUSES[tries - 1] if tries <= len(PAUSES) else None

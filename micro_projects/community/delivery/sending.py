@@ -1,4 +1,4 @@
-"""The process that sends: takes what is due, speaks with the channel outside of any act, notes what came of it."""
+"""The message sender: claim due messages, call the providers outside any transaction, and record the results."""
 
 from __future__ import annotations
 
@@ -33,13 +33,13 @@ from micro_projects.web.transactions import begin_write
 
 AT_ONCE = 100
 SIDE_BY_SIDE = 8
-"""Messages that wait for their answers at the same time."""
+"""Concurrent provider requests."""
 NO_CODE = queries.Code("", "")
 EVERY = 2.0
-"""Seconds between two looks."""
+"""Seconds between polls of the queue."""
 MOST_LINES = 20
 _ENDS = range(300, 50, -20)
-"""Characters that may stay at each end of a text that is too long."""
+"""Characters to try preserving at each end of an overlong text."""
 _SUBJECT = N_("社区微实事：%(what)s")
 _CODE = N_("开通账号的码")
 _MORE = N_("还有 %(number)d 条，请打开 %(url)s")
@@ -48,7 +48,7 @@ Line = dict[str, Any]
 
 
 def run(app: Flask, stop: threading.Event) -> None:
-    """Until told to stop; what fails is tried again."""
+    """Send due messages in a loop until `stop` is set, logging errors and retrying."""
     channels = adapters.configured(app.extensions["settings"])
     while not stop.is_set():
         try:
@@ -60,10 +60,10 @@ def run(app: Flask, stop: threading.Event) -> None:
 
 
 def send_due(app: Flask, channels: Mapping[str, Send]) -> int:
-    """Send what is due now; how many there were.
+    """Send one batch of due messages and return its size.
 
-    Messages are first noted as tried. Whoever dies before the answers are noted leaves some that are sent again with
-    the same key, by which the provider knows them.
+    Attempts are recorded before sending. After a crash, messages are resent with the same key so that the provider
+    can deduplicate them.
     """
     with app.app_context(), force_locale("zh"):
         with begin_write() as at:
@@ -109,7 +109,9 @@ def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
 
 
 def _still_to_say(due: Sequence[Dispatch], at: datetime) -> dict[int, list[Line]]:
-    """Each message's lines as they read now, but for what is over, void, replaced or withheld since it was written."""
+    """Return each message's current lines by id, dropping those that expired or were superseded or redacted while
+    queued.
+    """
     said = {one: json.loads(one.said) for one in due}
     every = [line for lines in said.values() for line in lines]
     over = queries.over({line["facts"].get(rules.ANNOUNCED) for line in every} - {None}, at)
@@ -129,15 +131,16 @@ def _still_to_say(due: Sequence[Dispatch], at: datetime) -> dict[int, list[Line]
 
 
 def _ask(channels: Mapping[str, Send], one: _Taken) -> NotTaken | None:
-    """What the channel has against it."""
+    """Send one message; return the failure, or None on success."""
     if one.channel not in channels or not one.address:
         return NotTaken("no such channel or address", for_good=True)
     try:
         channels[one.channel](one.address, one.message)
     except NotTaken as no:
-        without = re.sub(re.escape(one.address), "…", str(no), flags=re.IGNORECASE)  # it is kept and shown
+        # the error is stored and displayed
+        without = re.sub(re.escape(one.address), "…", str(no), flags=re.IGNORECASE)
         return NotTaken(without, for_good=no.for_good)
-    except Exception as broken:  # else the answers of all that were taken with it are lost
+    except Exception as broken:  # otherwise the results of the entire batch would be lost
         _log.exception("message %s is not sent", one.message.key)
         return NotTaken(type(broken).__name__)
     return None
@@ -146,9 +149,7 @@ def _ask(channels: Mapping[str, Send], one: _Taken) -> NotTaken | None:
 def _note(one: Dispatch, no: NotTaken | None, at: datetime) -> None:
     one.error = str(no) if no else ""
     if one.sealed is not None:
-        one.error = one.error.partition(" ")[
-            0
-        ]  # some providers answer with the message, and with it the code
+        one.error = one.error.partition(" ")[0]  # some providers echo the message, including the code
     if no is None:
         one.sent_at = at
         _end(one, "sent")
@@ -165,16 +166,16 @@ def _end(one: Dispatch, state: str) -> None:
 
 
 def _note_codes(messages: Collection[Dispatch], at: datetime) -> None:
-    """What became of the codes in those that are over."""
+    """Record on each activation code whether its finished message was delivered."""
     for arrived, states in ((True, ("sent",)), (False, ("late", "given_up"))):
         if codes := [one.activation_id for one in messages if one.activation_id and one.state in states]:
             message_actions.note_all(codes, at, arrived=arrived)
 
 
 def composed(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = "") -> Message:
-    """What happened, until when one can do what, and where. An SMS says the weightiest, and how many more there are.
+    """Build the outgoing message from its lines. An SMS carries the most important line and a count of the others.
 
-    A `code` stands in the text and, behind the #, in the address; never in the subject, which servers log.
+    A `code` goes in the text and the URL fragment, never in the subject, which servers log.
     """
     if code:
         lines[0]["facts"]["code"] = code
@@ -187,7 +188,7 @@ def composed(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = ""
 
 
 def _fitted(channel: str, texts: Sequence[tuple[str, str]], base_url: str) -> str:
-    """As many whole matters as the channel takes, and how many more there are; one too long alone loses its middle."""
+    """Join as many lines as fit the channel, plus a count of the rest; a single overlong line is cut in the middle."""
     first, url = texts[0]
     whole = (texts[:most] for most in range(1 if channel == "sms" else min(len(texts), MOST_LINES), 0, -1))
     cut = ([(rules.shortened(first, kept), url)] for kept in _ENDS)
@@ -207,5 +208,5 @@ def _joined(channel: str, texts: Sequence[tuple[str, str]], more: int, base_url:
 
 
 def _known_by(one: Dispatch) -> str:
-    """The same at each try. A key is made of ids, which a restored database gives again, to other messages."""
+    """Return the provider's idempotency key. It includes a content hash because a restored database reuses ids."""
     return f"{one.key}-{sha256(one.said.encode() + (one.sealed or b'')).hexdigest()[:8]}"

@@ -1,4 +1,4 @@
-"""Choosing how to hear; for administrators, what was delivered."""
+"""Views for notification preferences and the administrators' delivery report."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ MOST = 100
 @bp.route("/letters/outside", methods=["GET", "POST"])
 @allow("delivery.choose")
 def choose() -> Any:
-    """How somebody hears when they are not here."""
+    """Show and save the user's notification preferences."""
     chosen, phone = queries.choice(get_actor().id), queries.address(get_actor().id, "sms")
     open_ = [channel for channel in rules.CHANNELS if channel in queries.channels()]
     form = Choose(
@@ -73,9 +73,10 @@ def _said(channel: str, phone: str) -> str:
 @bp.get("/delivery")
 @allow("delivery.look")
 def log() -> Any:
-    """What left the program in the last month where one is in office, and what did not arrive."""
+    """Show the last 30 days' message counts and failures for the administrator's areas."""
     since, held = now() - LOOK_BACK, get_actor().paths("admin", "district")
-    paths = None if any(path.count("/") == 1 for path in held) else held  # the top has those on no roll too
+    # the district also sees people on no roll
+    paths = None if any(path.count("/") == 1 for path in held) else held
     given_up = queries.given_up(since, MOST + 1, paths)
     return render_template(
         "community/delivery/log.html",

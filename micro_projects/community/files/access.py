@@ -1,4 +1,4 @@
-"""Who may open files. What is not public, `queries.openable` decides by the file's place."""
+"""File permissions. `queries.openable` decides access to non-public files."""
 
 from micro_projects.web.access import ANYONE
 

@@ -1,4 +1,4 @@
-"""Keeping what was uploaded: a row that names the bytes already on the disk."""
+"""Attach stored uploads to subjects, and redact or destroy them."""
 
 from __future__ import annotations
 
@@ -29,12 +29,14 @@ def attach_file(
     *,
     public: bool = True,
 ) -> File:
-    """Bind a prepared file to a subject (or to a place alone), within the act it belongs to.
+    """Create and return the `File` row for a stored upload, attached to a subject or only to an area.
 
-    `alt` says what a photo shows, or names the document; never empty. The caller's own act decided who may.
+    `alt` is the photo's description or the document's title. Raises `Refused` if it is empty or the upload is
+    already attached. The caller checks permissions.
     """
-    require(alt.strip() not in ("", rules.DESTROYED_ALT), rules.NO_ALT)  # by which a destroyed one is known
-    if prepared.came_back:  # the same page sent twice
+    # DESTROYED_ALT is reserved to mark destroyed files
+    require(alt.strip() not in ("", rules.DESTROYED_ALT), rules.NO_ALT)
+    if prepared.came_back:  # the form may have been submitted twice
         require(not queries.is_named(prepared.token), rules.SENT_ALREADY)
     row = File(
         token=prepared.token,
@@ -61,19 +63,19 @@ def attach_file(
 
 
 def seal(row: File) -> None:
-    """Nobody gets it any more, nor its words; the caller's act decided that."""
+    """Redact a file, hiding its content and description. The caller checks permissions."""
     if not row.is_withheld:
         row.sealed_alt, row.alt = row.alt, rules.WITHHELD_ALT
 
 
 def unseal(row: File) -> None:
-    """It is public again, as it was."""
+    """Lift a file's redaction and restore its description, unless it was destroyed."""
     if row.sealed_alt:
         row.alt, row.sealed_alt = row.sealed_alt, None
 
 
 def destroy(row: File) -> None:
-    """The words of a sealed file go now, its bytes after the act; what stays of those, the sweep removes."""
+    """Erase a redacted file's description now and its content after commit; the daily sweep removes any leftovers."""
     row.alt, row.sealed_alt, token = rules.DESTROYED_ALT, "", row.token
 
     def remove() -> None:

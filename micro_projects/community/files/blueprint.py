@@ -1,4 +1,4 @@
-"""The package's blueprint; its pages are in every ``*views.py`` below this folder."""
+"""The files blueprint. Its routes are in this package's ``*views.py`` modules."""
 
 from flask import Blueprint
 

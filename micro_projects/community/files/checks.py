@@ -1,4 +1,4 @@
-"""Whether what the database names is stored."""
+"""Doctor checks that the storage matches the database."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.kernel.check_result import Finding
 
 
 def stored() -> Iterator[Finding]:
-    """The storage answers, and no file is lost."""
+    """Yield a finding if the storage is unavailable, or for each file that is missing from it."""
     if fault := storage.store().fault():
         yield Finding("files", fault)
         return
@@ -21,7 +21,9 @@ def stored() -> Iterator[Finding]:
 
 
 def _not_destroyed(tokens: set[str]) -> set[str]:
-    """Asked anew after the storage was: a destruction is written before the bytes go, and may come while we look."""
+    """Return the tokens not deliberately destroyed, using a fresh snapshot since a destruction may commit during
+    the check.
+    """
     if not tokens:
         return tokens
     read_one_moment()
@@ -31,12 +33,12 @@ def _not_destroyed(tokens: set[str]) -> set[str]:
 
 
 def whole() -> Iterator[Finding]:
-    """Each stored file is what was uploaded; a photo's smaller pictures have no hash, and are there.
+    """Yield a finding for each stored file with a wrong hash or a missing photo size.
 
-    It reads them all, one at a time: `doctor` does it only when asked. What `stored` says is not said again.
+    This reads every file, so only ``doctor --files`` runs it. Findings of `stored` are not repeated.
     """
     store, named = storage.store(), queries.named()
-    db.session.rollback()  # no transaction stays open that long
+    db.session.rollback()  # do not hold a transaction while reading every file
     tokens = set() if store.fault() else set(store.tokens())
     for token, part, sha256 in (one for one in named if one.token in tokens):
         try:

@@ -11,16 +11,16 @@ from micro_projects.settings import WrongSetting
 
 @click.group()
 def files() -> None:
-    """Photos and documents that people uploaded."""
+    """Manage uploaded photos and documents."""
 
 
 @files.command()
 @click.argument("source")
 @click.argument("target")
 def copy(source: str, target: str) -> None:
-    """Copy all files from SOURCE to TARGET, each a folder or s3://BUCKET/PREFIX, and prove every hash.
+    """Copy all files from SOURCE to TARGET, each a directory or s3://BUCKET/PREFIX, and verify their hashes.
 
-    People go on using the program. What is there already is not copied again.
+    The server can stay running. Files already in TARGET are skipped.
     """
     settings = current_app.extensions["settings"]
     here, there = stores.at(source, settings), stores.at(target, settings)

@@ -1,4 +1,4 @@
-"""Copying what is stored from one storage to another, each part read back and held against its hash."""
+"""Copy files between storage backends, verifying each part by reading it back."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from micro_projects.kernel.refusal import require
 
 
 class Copied(NamedTuple):
-    """What is the same on both sides now."""
+    """Totals of the files verified as identical in both stores."""
 
     files: int
     parts: int
@@ -24,16 +24,16 @@ class Copied(NamedTuple):
 def copy(
     source: Store, target: Store, choose: Callable[[str, str, bytes, bytes], bytes] | None = None
 ) -> Copied:
-    """Copy every file that is not there yet; refused at the first that does not arrive as it was.
+    """Copy the files missing from `target` and verify all of them. Raises `Refused` at the first mismatch.
 
-    Of a part that is on both sides, `choose` (token, name, the source's, the target's) says what the target keeps.
+    For a part in both stores, `choose(token, name, source_bytes, target_bytes)` returns the content to store.
     """
     files = parts = size = 0
     for token in sorted(source.tokens()):
         try:
             bodies = {name: source.read(token, name) for name in source.parts(token)}
         except FileNotFoundError:
-            continue  # an upload whose act was refused meanwhile
+            continue  # the upload's transaction was rolled back in the meantime
         there, mended = target.parts(token), False
         if choose:
             old = {name: target.read(token, name) for name in there}
@@ -41,7 +41,7 @@ def copy(
             bodies = old | bodies | both
             mended = bodies != old
         if mended or bodies.keys() - there:
-            target.discard(token)  # damaged, or half of it from a copy that was broken off
+            target.discard(token)  # damaged, or partial after an interrupted copy
             target.write(token, bodies)
         for name, body in bodies.items():
             require(
@@ -53,7 +53,7 @@ def copy(
 
 
 def check_named(named: list[Named], there: Store) -> None:
-    """Refuse when one is not there with the hash that it was uploaded with."""
+    """Raise `Refused` if any of these files is missing from the store `there` or differs from its recorded hash."""
     for token, name, sha256 in named:
         try:
             same = _hash(there.read(token, name)) == sha256

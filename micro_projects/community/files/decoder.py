@@ -1,7 +1,7 @@
-"""The program that decodes one uploaded image. `decoding.py` starts it anew for each upload.
+"""The sandboxed script that decodes one uploaded image; `decoding.py` starts it for each upload.
 
-It imports nothing of the application. It loads its libraries, gives up its rights, and only then reads the image
-from standard input. Its answer on standard output is one line of JSON followed by the JPEG files.
+It imports nothing from the application. It loads its libraries, drops its privileges, and only then reads the image
+from stdin. It writes one line of JSON followed by the JPEG files to stdout.
 """
 
 from __future__ import annotations
@@ -89,7 +89,7 @@ def _apply_landlock() -> None:
 
 
 def decode_image(stream: IO[bytes], job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
-    """The answer's first line and one JPEG for each of the job's widths."""
+    """Decode the image; return the JSON header (EXIF, size or error) and one JPEG for each of the job's widths."""
     with Image.open(stream, formats=(job["format"],)) as image:
         if not job["widths"]:
             return {"exif": _read_exif(image)}, []
@@ -107,7 +107,7 @@ def decode_image(stream: IO[bytes], job: dict[str, Any]) -> tuple[dict[str, Any]
 
 
 def _read_exif(image: Image.Image) -> dict[str, Any]:
-    """Time and position as plain values. Cameras write all sorts of things: one may be readable without the other."""
+    """Return the capture time and GPS position as plain values; either is omitted if malformed."""
     found: dict[str, Any] = {}
     with suppress(Exception):
         tags = image.getexif().get_ifd(ExifTags.IFD.Exif)
@@ -126,7 +126,10 @@ def _to_degrees(parts: Any) -> float:
 
 
 def _turn_upright(image: Image.Image) -> None:
-    """Only the orientation is kept: Pillow would write the other tags anew, and fails on malformed ones."""
+    """Rotate the image by its EXIF orientation.
+
+    Other tags are dropped first, as Pillow fails to rewrite malformed ones.
+    """
     tags = image.getexif()
     for tag in set(tags) - {ExifTags.Base.Orientation}:
         del tags[tag]
@@ -134,7 +137,7 @@ def _turn_upright(image: Image.Image) -> None:
 
 
 def _flatten_on_white(image: Image.Image) -> Image.Image:
-    if image.mode == "I;16":  # a scanner's grey, which would be cut off at 255: all white
+    if image.mode == "I;16":  # 16-bit greyscale from scanners would be clipped to white
         image = image.point(lambda shade: shade / 256).convert("L")
     if image.mode in ("RGBA", "LA", "PA") or "transparency" in image.info:
         layer = image.convert("RGBA")

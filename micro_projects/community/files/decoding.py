@@ -1,7 +1,7 @@
-"""Runs `decoder.py` on an uploaded image, so that no image library reads it in a process that holds keys.
+"""Run `decoder.py` on an uploaded image, so that no image library parses it in a process that holds keys.
 
-The decoder gets the image and nothing else: no settings, no environment, no open file or connection.
-Its answer is treated as untrusted input.
+The decoder gets only the image: no settings, environment, open files or connections. Its output is treated as
+untrusted.
 """
 
 from __future__ import annotations
@@ -50,7 +50,10 @@ class DecodedPhoto:
 
 
 def decode_photo(body: bytes) -> DecodedPhoto:
-    """Refused when it is no readable photo, has too many pixels, or exceeds the decoder's limits."""
+    """Re-encode a photo in the sandbox.
+
+    Raises `Refused` if it is unreadable, has too many pixels or exceeds the decoder's limits.
+    """
     answer, rest = _ask_decoder(body, rules.WIDTHS)
     try:
         width, height = (int(side) for side in answer["size"])
@@ -67,7 +70,7 @@ def decode_photo(body: bytes) -> DecodedPhoto:
 
 
 def read_exif(body: bytes) -> Mapping[str, Any]:
-    """The time and position that a photo records, without decoding its pixels."""
+    """Return a photo's raw EXIF time and position, read in the sandbox without decoding its pixels."""
     exif = _ask_decoder(body, ())[0].get("exif")
     return exif if isinstance(exif, dict) else {}
 
@@ -108,7 +111,7 @@ def _run_decoder(job: Mapping[str, Any], body: bytes) -> bytes:
         assert process.stdin is not None
         assert process.stdout is not None
         try:
-            with suppress(BrokenPipeError), process.stdin:  # it ended early: its answer says why
+            with suppress(BrokenPipeError), process.stdin:  # it exited early; its output gives the reason
                 process.stdin.write(body)
             output = _read_answer(process.stdout)
         finally:
@@ -120,7 +123,7 @@ def _run_decoder(job: Mapping[str, Any], body: bytes) -> bytes:
 
 
 def _read_answer(pipe: IO[bytes]) -> bytes:
-    """Unlike `communicate`, this also limits how much is read."""
+    """Read the decoder's output with a timeout and, unlike `communicate`, a size limit."""
     deadline, output = time.monotonic() + TIMEOUT_SECONDS, bytearray()
     with selectors.DefaultSelector() as selector:
         selector.register(pipe, selectors.EVENT_READ)
@@ -136,7 +139,7 @@ def _read_answer(pipe: IO[bytes]) -> bytes:
 
 @cache
 def _build_environment() -> dict[str, str]:
-    """Only where the image libraries are, and the interpreter's own if it needs to be told."""
+    """Return the decoder's minimal environment: the paths of the image libraries and the interpreter."""
     specs = (find_spec(name) for name in ("PIL", "pillow_heif"))
     folders = dict.fromkeys(str(Path(spec.origin).parent.parent) for spec in specs if spec and spec.origin)
     inherited = {name: os.environ[name] for name in ("LD_LIBRARY_PATH", "PYTHONHOME") if name in os.environ}

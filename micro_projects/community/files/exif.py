@@ -1,4 +1,4 @@
-"""When and where a photo says it was taken. The stored copies no longer contain this."""
+"""A photo's capture time and position from EXIF, which is stripped from the stored copies."""
 
 from __future__ import annotations
 
@@ -13,7 +13,9 @@ MICRO = 1_000_000
 
 
 class Told(NamedTuple):
-    """When (in our zone where the camera names none) and where, in millionths of a degree east and north."""
+    """Capture time (local if the camera gives no zone) and position (longitude, latitude) in millionths of a
+    degree.
+    """
 
     taken_at: datetime | None = None
     spot: tuple[int, int] | None = None
@@ -23,7 +25,7 @@ NOTHING = Told()
 
 
 def parse_tags(tags: Mapping[str, Any]) -> Told:
-    """Check the values that the decoder read; what makes no sense is left out."""
+    """Parse the decoder's raw EXIF values, dropping invalid ones."""
     return Told(_parse_time(tags), _parse_position(tags))
 
 
@@ -37,7 +39,9 @@ def _parse_time(tags: Mapping[str, Any]) -> datetime | None:
 
 
 def _parse_position(tags: Mapping[str, Any]) -> tuple[int, int] | None:
-    """A phone without a fix, or with location switched off, writes zeros."""
+    """Return (longitude, latitude) in microdegrees, or None if invalid or zero, which phones write without a GPS
+    fix.
+    """
     try:
         lon, lat = (round(float(tags[name]) * MICRO) for name in ("longitude", "latitude"))
     except (KeyError, TypeError, ValueError, OverflowError):

@@ -1,4 +1,4 @@
-"""Form parts for photos and documents. Validating one decodes and stores it: before the act, never in it."""
+"""Form fields for uploads. Validation decodes and stores the file, so it must run before the write transaction."""
 
 from __future__ import annotations
 
@@ -30,7 +30,10 @@ from micro_projects.web.forms import StopValidation, at_most, reject_personal_nu
 
 
 class UploadField(FileField):  # type: ignore[misc]
-    """A photo or a PDF. After `validate` its `prepared` is there (None when nothing was chosen)."""
+    """A field for a photo or PDF.
+
+    After validation, `prepared` holds the stored upload (None if no file was chosen).
+    """
 
     data: Any
     prepares: Callable[[IO[bytes]], Prepared] = staticmethod(prepare)
@@ -45,15 +48,15 @@ class UploadField(FileField):  # type: ignore[misc]
         self._kept: Prepared | None = None
 
     def process_formdata(self, valuelist: list[Any]) -> None:
-        """What was chosen now, else what was sent before the page showed what would be published."""
+        """Use the newly chosen file, or else the one carried over from a preview or redisplayed form."""
         super().process_formdata(valuelist)
         known = None if self.data else preview.kept_file(self.name)
-        if known and storage.store().parts(known["token"]):  # a page may be sent back for longer than a day
+        if known and storage.store().parts(known["token"]):  # the daily sweep may have removed it
             self._kept = Prepared.again(known)
             self.data = FileStorage(BytesIO(), self._kept.token)
 
     def pre_validate(self, form: Any) -> None:
-        """Check and store what was chosen; what is wrong with it is this field's error."""
+        """Validate and store the upload; a rejection becomes a field error."""
         if not self.data:
             if request.form.get(self.name + preview.KEPT):
                 raise StopValidation(_("先前选的文件放得太久，已经不在了；请重新选择。"))
@@ -66,12 +69,12 @@ class UploadField(FileField):  # type: ignore[misc]
 
     @property
     def carried(self) -> tuple[str, str] | None:
-        """The field and value by which a page that is shown again brings the file back: nobody chooses it twice."""
+        """Return the (name, value) of the hidden field that carries the stored upload on redisplay, or None."""
         return preview.carried(self.name)
 
 
 class PhotoField(UploadField):
-    """A photo. Put `AltField` beside it."""
+    """A photo upload field; pair it with an `AltField`."""
 
     prepares = staticmethod(prepare_photo)
     accepts = "image/jpeg,image/png,image/webp,image/heic,image/heif"
@@ -79,7 +82,7 @@ class PhotoField(UploadField):
 
 
 class DocumentField(UploadField):
-    """A PDF."""
+    """A PDF upload field."""
 
     prepares = staticmethod(prepare_document)
     accepts = "application/pdf"
@@ -87,7 +90,7 @@ class DocumentField(UploadField):
 
 
 class TableField(UploadField):
-    """A table that others reckon with, such as a bill of quantities."""
+    """An upload field for an XLSX or PDF table, such as a bill of quantities."""
 
     prepares = staticmethod(prepare_table)
     accepts = ".xlsx,application/pdf"
@@ -95,7 +98,7 @@ class TableField(UploadField):
 
 
 class AltField(StringField):  # type: ignore[misc]
-    """What a photo shows, in words: must be filled when the field named `of` holds a file."""
+    """A photo's alt text; required when the field named `of` has a file."""
 
     def __init__(self, label: Any = None, *, of: str, **kwargs: Any) -> None:
         kwargs.setdefault("description", _l("用一句话写出照片拍的是什么，供读屏软件使用。"))
@@ -106,18 +109,18 @@ class AltField(StringField):  # type: ignore[misc]
         self._beside = kwargs.get("_form")
 
     def process(self, formdata: Any, data: Any = unset_value, extra_filters: Any = None) -> None:
-        """It is as optional as the photo is."""
+        """Process the input, marking the field as required if its photo field is."""
         super().process(formdata, data, extra_filters)
         if self._beside is not None and self._beside[self.of].flags.required:
             self.flags.required = True
 
     def pre_validate(self, form: Any) -> None:
-        """Asked for together with the photo."""
+        """Require a description if a photo was uploaded."""
         if form[self.of].data and not (self.data or "").strip():
             raise StopValidation(format_refusal(Refused(rules.NO_ALT)))
 
 
 def drop(form: Any, *, again: bool = True) -> None:
-    """The form or its act was refused: what the form shown `again` does not carry is removed, the rest by the sweep."""
+    """Delete a rejected form's stored uploads. With `again`, spare those that the redisplayed form carries."""
     files = (field for field in form if isinstance(field, UploadField))
     discard(*(field.prepared for field in files if not again or field.carried is None))

@@ -1,7 +1,6 @@
-"""What the clock does for files: once a day, bytes on the disk that no row names and none can any more are removed.
+"""The daily job that deletes stored files without a database row.
 
-Such bytes are left by a photo that was shown in a preview and never confirmed, or by a process that was killed
-between the disk and the row.
+They are left by previews that were never confirmed, or by a crash between storing a file and committing its row.
 """
 
 from __future__ import annotations
@@ -21,14 +20,15 @@ from micro_projects.web.formatting import ZONE
 
 log = logging.getLogger(__name__)
 OLD = 24 * 3600
-"""Seconds after which a page that still carries a file has to ask for it again (`preview.KEPT_SECONDS` is less)."""
+"""Age in seconds from which an orphan is deleted; longer than a form can carry it (`preview.KEPT_SECONDS`)."""
 SPARED = timedelta(days=14)
-"""After a new log began: an older back-up does not name what was uploaded since, and a newer one may yet be found."""
+"""Grace period after a successor log starts: a restored backup lacks later uploads, and a newer backup may turn up.
+"""
 LOOKED = "files_looked_on"
 
 
 def unnamed(now: datetime) -> Iterator[Due]:
-    """The disk is looked through once a day by each process; due only when something is left over."""
+    """Yield a due item if there are orphaned files, scanning the storage at most once a day per process."""
     today = now.astimezone(ZONE).date()
     if current_app.extensions.get(LOOKED) == today:
         return
@@ -49,7 +49,10 @@ def _left(now: datetime) -> list[str]:
 
 
 def sweep(due: Due, now: datetime, listed: Sequence[str] | None = None) -> None:
-    """Remove what is left over; the log of the program says how many. Nobody waits while the store is `listed`."""
+    """Delete the orphaned files after commit.
+
+    `listed` is the result of a scan made before the write lock was taken.
+    """
     left = _listed(due) if listed is None else queries.without_row(listed)
     once_written(lambda: _discard(left))
 
@@ -65,7 +68,7 @@ def _discard(left: Sequence[str]) -> None:
 
 
 def _before() -> float:
-    """By the machine's own clock, as the disk's times are: a demo's clock runs ahead."""
+    """Return the cutoff timestamp for orphans. It uses the system time, as file times do, not a demo clock."""
     return time.time() - OLD
 
 

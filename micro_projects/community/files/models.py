@@ -1,4 +1,4 @@
-"""What is kept about a stored file; its bytes lie in STORAGE_URL under the token."""
+"""Metadata of stored files. Their content is in STORAGE_URL under the token."""
 
 from datetime import datetime
 
@@ -14,11 +14,11 @@ WORKBOOK = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 XML = "application/xml"
 OFD = "application/ofd"
 SUFFIXES = {DOCUMENT: "pdf", WORKBOOK: "xlsx", XML: "xml", OFD: "ofd"}
-"""What is kept as it came, and how its name ends when somebody saves it."""
+"""File extensions of the media types that are stored unchanged."""
 
 
 class File(Base):
-    """One photo or document; random name, served as an attachment (photos inline)."""
+    """An uploaded photo or document, stored under a random token."""
 
     __tablename__ = "file"
     __table_args__ = (
@@ -32,42 +32,41 @@ class File(Base):
     subject_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"), index=True)
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     path: Mapped[str]
-    """The place's path: whose roles may open it while it is not public."""
+    """The area's path; staff roles there may open the file even if it is not public."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     media: Mapped[str]
-    """``image/jpeg`` or a key of `SUFFIXES`: by content, never by name."""
+    """``image/jpeg`` or a key of `SUFFIXES`, detected from the content rather than the file name."""
     size: Mapped[int]
-    """Bytes of the document, or of the largest of a photo's three pictures."""
+    """Size in bytes of the document, or of the photo's largest rendition."""
     sha256: Mapped[bytes] = mapped_column(index=True)
-    """Of the same bytes."""
+    """Hash of the document, or of the photo's largest rendition."""
     width: Mapped[int | None]
-    """Pixels of the largest picture; none for documents."""
+    """Pixel width of the largest rendition; None for documents."""
     height: Mapped[int | None]
     alt: Mapped[str]
-    """What a photo shows, in words; a document's title."""
+    """A photo's description or a document's title."""
     public: Mapped[bool]
     uploaded_at: Mapped[datetime]
     sealed_alt: Mapped[str | None]
-    """Only of a withheld file: what `alt` said; empty once that and the bytes are destroyed."""
+    """The original `alt` of a redacted file; "" once destroyed, None if not redacted."""
 
     @property
     def is_withheld(self) -> bool:
-        """Whether a redaction has taken it from everybody."""
+        """Return whether the file is redacted."""
         return self.sealed_alt is not None
 
     @property
     def is_photo(self) -> bool:
-        """Whether it is shown as a picture."""
         return self.media == PHOTO
 
     @property
     def suffix(self) -> str:
-        """How its name ends when somebody saves it."""
+        """Return the file extension for downloads."""
         return SUFFIXES.get(self.media, "jpg")
 
 
 never_deleted("file")
-# What was uploaded stays what it is; only whether it is public may change, and only towards public.
+# A file's identity and origin are immutable, and a public file cannot become private.
 add_check_trigger(
     "file_fixed",
     "file",

@@ -1,7 +1,8 @@
-"""Checking and re-encoding what was uploaded: slow, hostile, and therefore always outside `act()`.
+"""Validate, re-encode and store uploads. This is slow and handles untrusted input, so it runs outside write
+transactions.
 
-A photo is decoded in a separate process and re-encoded in three widths: none of the original's bytes, no EXIF,
-no hidden second file reaches the disk. A document is kept as it came and only ever downloaded.
+A photo is decoded in a separate process and re-encoded in three widths, so no original bytes, EXIF or hidden
+payload is stored. A document is stored unchanged and only served as a download.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from micro_projects.web.transactions import may_be_written
 
 @dataclass(frozen=True, slots=True)
 class Prepared:
-    """Checked bytes, on the disk under `token`; nobody knows the token until a row names it."""
+    """A validated upload that is in the storage under `token` but has no database row yet."""
 
     token: str
     media: str
@@ -32,28 +33,32 @@ class Prepared:
     width: int | None = None
     height: int | None = None
     came_back: bool = False
-    """It was stored by an earlier press: by now a row may name it, so nobody but the daily sweep removes it."""
+    """Whether an earlier submission stored it.
+
+    A row may reference it by now, so only the daily sweep may delete it.
+    """
 
     def known(self) -> dict[str, str | int | None]:
-        """What a page carries of it while its act waits for a second press."""
+        """Serialise the upload's details for a form to carry to its next submission."""
         return {**asdict(self), "sha256": self.sha256.hex()}
 
     @classmethod
     def again(cls, known: Mapping[str, Any]) -> Prepared:
-        """The same file, from what a page carried."""
+        """Rebuild an upload from the output of `known`, marked as `came_back`."""
         return cls(**{**known, "sha256": bytes.fromhex(known["sha256"]), "came_back": True})
 
 
 def prepare(stream: IO[bytes]) -> Prepared:
-    """Check an upload by its content and store it; refused when it is no photo or PDF we take.
+    """Validate a photo or PDF by its content and store it. Raises `Refused` if it is unacceptable.
 
-    Call it before `act()`, `actions.keep` inside, and `discard` when the act is refused (or use `taken`).
+    Call it before `begin_write`, `actions.attach_file` inside, and `discard` if the transaction fails (or use
+    `taken`).
     """
     return prepare_with_exif(stream)[0]
 
 
 def prepare_with_exif(stream: IO[bytes]) -> tuple[Prepared, exif.Told]:
-    """`prepare`, and when and where a photo says it was taken."""
+    """Validate and store an upload like `prepare`, and also return a photo's capture time and position."""
     body = stream.read(rules.MOST_BYTES + 1)
     require(body, rules.EMPTY)
     require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
@@ -68,19 +73,22 @@ def prepare_with_exif(stream: IO[bytes]) -> tuple[Prepared, exif.Told]:
 
 
 def prepare_photo(stream: IO[bytes]) -> Prepared:
-    """`prepare` where only a photo will do."""
+    """Validate and store a photo. Raises `Refused` for any other file."""
     _only(stream, ("photo", "heic"), rules.NOT_A_PHOTO)
     return prepare(stream)
 
 
 def prepare_document(stream: IO[bytes]) -> Prepared:
-    """`prepare` where only a PDF will do."""
+    """Validate and store a PDF. Raises `Refused` for any other file."""
     _only(stream, ("pdf",), rules.NOT_A_DOCUMENT)
     return prepare(stream)
 
 
 def prepare_table(stream: IO[bytes]) -> Prepared:
-    """A table that others reckon with: an XLSX without programs in it, or a PDF."""
+    """Validate and store a PDF, or an XLSX without macros or embedded objects.
+
+    Raises `Refused` for any other file.
+    """
     start = stream.read(4)
     stream.seek(0)
     if start != b"PK\x03\x04":
@@ -98,20 +106,23 @@ def prepare_table(stream: IO[bytes]) -> Prepared:
 
 
 def prepare_as(media: str, body: bytes) -> Prepared:
-    """Store what a caller has read and found to be of this kind (a key of `SUFFIXES`); it is only ever downloaded."""
+    """Store a document that the caller has validated as `media` (a key of `SUFFIXES`).
+
+    Raises `Refused` if it is empty or too big.
+    """
     require(body, rules.EMPTY)
     require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
     return _stored(media, {"document": body}, body)
 
 
 def prepare_copy(photo: File) -> Prepared:
-    """A kept photo once more under a token of its own, for another subject; FileNotFoundError when it is lost."""
+    """Copy a stored photo to a new token, for another subject. Raises `FileNotFoundError` if it is lost."""
     pictures = {str(width): storage.read(photo.token, str(width)) for width in rules.WIDTHS}
     return _stored(PHOTO, pictures, pictures[str(rules.WIDTHS[-1])], photo.width, photo.height)
 
 
 def discard(*prepared: Prepared | None) -> None:
-    """Remove bytes whose act was refused."""
+    """Delete stored uploads whose transaction failed, except those carried over from an earlier submission."""
     for one in prepared:
         if one is not None and not one.came_back:
             storage.discard(one.token)
@@ -119,13 +130,16 @@ def discard(*prepared: Prepared | None) -> None:
 
 @contextmanager
 def taken(*prepared: Prepared | None) -> Iterator[None]:
-    """Around the act that keeps them: when it is not done, their bytes go. Not for a form that is shown again."""
+    """Wrap a write transaction and delete the uploads if it fails.
+
+    Not for forms that are redisplayed with their files.
+    """
     try:
         yield
-    except Unseen:  # shown first, kept for the second press
+    except Unseen:  # preview: the confirmation still needs the files
         raise
     except BaseException as error:
-        if not may_be_written(error):  # else a row may name them; what none names is swept after a day
+        if not may_be_written(error):  # a row may reference them; real orphans are swept after a day
             discard(*prepared)
         raise
 

@@ -1,4 +1,4 @@
-"""Reading files: their rows, and their bytes from the storage."""
+"""Queries for file rows and their stored content."""
 
 from __future__ import annotations
 
@@ -22,16 +22,16 @@ from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.formatting import ZONE
 
 _EXPECTED = File.alt != rules.DESTROYED_ALT
-"""That a file was not destroyed, by a column which the back-up before an upgrade finds too."""
+"""Condition for files that are not destroyed. It uses a column that old schemas have too, for pre-upgrade backups."""
 
 
 def file(token: str) -> File:
-    """The file of that token; refused (404) when there is none."""
+    """Return the file with this token. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(select(File).where(File.token == token)), rules.NO_FILE)
 
 
 def is_named(token: str) -> bool:
-    """Whether a row names these bytes."""
+    """Return whether a file row has this token."""
     return db.session.scalar(*_select_is_named(token)) is not None
 
 
@@ -41,9 +41,10 @@ def _select_is_named(token: str) -> Select[int]:
 
 
 def openable(token: str, by: Actor | None) -> File:
-    """The file, if `by` may open it: public, one's own, or held by a role of its place; else as if it were not.
+    """Return the file if it is public, `by` owns it or `by` has a reader role in its area; else raise `Refused`
+    (404).
 
-    What it belongs to may leave it to one person alone (call ``file_only_for``), though it was public.
+    The `select_sole_file_reader` hook can restrict even a public file to one person.
     """
     row: File
     row, only_for = require_found(db.session.execute(*_with_only_for(token)).first(), rules.NO_FILE)
@@ -67,13 +68,15 @@ def _only_for() -> ColumnElement[int]:
 
 
 def open_to_all(*which: ColumnElement[bool]) -> Sequence[File]:
-    """Those of some files that everybody can open now, newest first."""
+    """Return the public, unredacted and unrestricted files that match the conditions `which`, newest first."""
     query = select(File).where(*which, File.public, File.sealed_alt.is_(None), _only_for().is_(None))
     return db.session.scalars(query.order_by(File.id.desc())).all()
 
 
 def _may_open(by: Actor, row: File) -> bool:
-    """What it belongs to says whose it is (call ``owns_file``), whoever put it there; else it is the uploader's."""
+    """Return whether `by` may open a non-public file: by role, else by the `check_file_owner` hook, else as its
+    uploader.
+    """
     if by.holds(rules.READERS, row.path):
         return True
     for kind in file_hooks.check_file_owner.kinds():
@@ -83,7 +86,7 @@ def _may_open(by: Actor, row: File) -> bool:
 
 
 def _of_former_office(by: Actor, row: File) -> bool:
-    """Whether they put it there in an office which they hold no more."""
+    """Return whether `by` uploaded the file in a staff role that they no longer hold."""
     day = row.uploaded_at.astimezone(ZONE).date()
     query = (
         select(RoleHolding.id)
@@ -96,7 +99,7 @@ def _of_former_office(by: Actor, row: File) -> bool:
 
 
 def by_ids(ids: Iterable[int | None]) -> dict[int, File]:
-    """Files by id, one statement."""
+    """Return files by id in one query, ignoring None ids."""
     wanted = {i for i in ids if i is not None}
     if not wanted:
         return {}
@@ -109,12 +112,12 @@ def _by_ids(ids: list[int]) -> Select[File]:
 
 
 def body(row: File) -> bytes:
-    """Its bytes (a photo's largest picture), for attaching to a disclosure: `disclose(attachments=…)`."""
+    """Return a file's content (a photo's largest rendition), for example to attach to a disclosure."""
     return storage.read(row.token, part_name(row))
 
 
 def within_page(row: File) -> str:
-    """What has no address for who looks on record stands in that one answer; empty when its bytes are gone."""
+    """Return the file as a ``data:`` URL, for audited viewing without a reusable link; "" if its content is gone."""
     try:
         return f"data:{row.media};base64,{b64encode(body(row)).decode()}"
     except FileNotFoundError:
@@ -122,12 +125,12 @@ def within_page(row: File) -> str:
 
 
 def part_name(row: File, width: int | None = None) -> str:
-    """The name of its part in the storage."""
+    """Return the storage part name: the width (default the largest) for a photo, else ``document``."""
     return str(width or rules.WIDTHS[-1]) if row.is_photo else "document"
 
 
 class Named(NamedTuple):
-    """A file as its row has it: the part that was hashed when it was uploaded, and the hash."""
+    """A file's token, the name of its hashed part, and the hash recorded at upload."""
 
     token: str
     part: str
@@ -135,24 +138,24 @@ class Named(NamedTuple):
 
 
 def named() -> list[Named]:
-    """Every file that the database names; by columns that it has before an upgrade too, for its back-up."""
+    """Return every file that is not destroyed. Reads only columns that old schemas have, for pre-upgrade backups."""
     query = select(File).options(load_only(File.token, File.media, File.sha256))
     rows = db.session.scalars(query.where(_EXPECTED))
     return [Named(row.token, part_name(row), row.sha256) for row in rows]
 
 
 def unnamed() -> set[str]:
-    """Tokens in the storage that no row names: left over when a process was killed between the two."""
+    """Return the tokens in the storage that have no file row."""
     return set(storage.tokens()) - set(db.session.scalars(select(File.token)))
 
 
 def left_over(before: float) -> list[str]:
-    """What no row names and no page can bring back: not touched since `before`. Half-written folders as well."""
+    """Return the orphaned, destroyed or half-written storage entries last modified before the Unix time `before`."""
     return without_row(sorted(storage.old(before)))
 
 
 def without_row(names: Sequence[str]) -> list[str]:
-    """Those of them that no row names, or only as destroyed."""
+    """Return those of the storage `names` that have no file row, or whose file was destroyed."""
     some = (names[start : start + 500] for start in range(0, len(names), 500))
     kept = select(File.token).where(File.sealed_alt.is_distinct_from(""))
     named = {token for part in some for token in db.session.scalars(kept.where(File.token.in_(part)))}
@@ -160,10 +163,10 @@ def without_row(names: Sequence[str]) -> list[str]:
 
 
 def destroyed() -> set[str]:
-    """Tokens of rows whose bytes are to be gone."""
+    """Return the tokens of deliberately destroyed files."""
     return set(db.session.scalars(select(File.token).where(File.sealed_alt == "")))
 
 
 def lost() -> set[str]:
-    """Tokens of rows whose bytes are gone, and were not destroyed on purpose."""
+    """Return the tokens of files that are missing from the storage although not destroyed."""
     return set(db.session.scalars(select(File.token).where(_EXPECTED))) - set(storage.tokens())

@@ -1,4 +1,4 @@
-"""What may be uploaded, and who may open what is not public: pure."""
+"""Pure rules for uploads: limits, format detection and who may read non-public files."""
 
 from __future__ import annotations
 
@@ -6,16 +6,18 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 MOST_BYTES = 12 * 1024 * 1024
 MOST_PIXELS = {"JPEG": 52_000_000, "PNG": 25_000_000, "WEBP": 25_000_000, "HEIF": 25_000_000}
-"""A phone's largest photo has 50 million; a JPEG is read at a smaller scale, the others only whole."""
+"""Pixel limits by format. Phones reach 50 million; only JPEG can be decoded at a reduced scale."""
 WIDTHS = (480, 960, 1920)
 ALT_CHARACTERS = 200
 WITHHELD_ALT, DESTROYED_ALT = "（已遮盖）", "（已遮盖，已销毁）"  # zh only
 
 READERS = frozenset({"worker", "officer", "district", "finance", "affairs", "moderator", "committee"})
-"""Roles that open what is not public in their place. No contractor (others' quotations), no administrator;
-an auditor opens it at the audit desk, where that is journalled."""
+"""Roles that may open non-public files in their area.
+
+Contractors (rivals' quotations) and administrators may not; auditors use the audit pages, which record the access.
+"""
 FOR_OTHERS = frozenset({"worker", "officer", "auditor"})
-"""Roles in which one puts other people's papers there: those are not one's own once the term is over."""
+"""Roles that upload other people's documents, and lose access to them when their term ends."""
 
 SENT_ALREADY = Refusal(
     "file_sent_already",
@@ -84,14 +86,14 @@ _ACTIVE = (b"/JavaScript", b"/Launch", b"/EmbeddedFile", b"/RichMedia")
 
 
 def kind_of(head: bytes) -> str:
-    """What the first bytes say: ``photo``, ``pdf``, ``heic``, or nothing we take. The name is never asked."""
+    """Classify a file by its leading bytes as ``photo``, ``pdf`` or ``heic``; "" if unsupported."""
     if head.startswith(b"%PDF-"):
         return "pdf"
     return {"": "", "HEIF": "heic"}.get(detect_image_format(head), "photo")
 
 
 def detect_image_format(head: bytes) -> str:
-    """The key of `MOST_PIXELS` that the first bytes name; empty for anything else."""
+    """Return the image format (a key of `MOST_PIXELS`) indicated by the leading bytes, or ""."""
     if head.startswith(b"\xff\xd8\xff"):
         return "JPEG"
     if head.startswith(b"\x89PNG\r\n\x1a\n"):
@@ -104,17 +106,20 @@ def detect_image_format(head: bytes) -> str:
 
 
 def whole_pdf(body: bytes) -> bool:
-    """Whether a PDF has its end: a torn upload has not."""
+    """Return whether a PDF has its end marker, which a truncated upload lacks."""
     return b"%%EOF" in body[-2048:]
 
 
 def active_pdf(body: bytes) -> bool:
-    """Whether a PDF openly says it carries programs or files. Packed ones are not seen: it is only ever downloaded."""
+    """Return whether a PDF visibly contains scripts or attachments.
+
+    Compressed ones are missed, so PDFs are download-only.
+    """
     return any(word in body for word in _ACTIVE)
 
 
 def shown_size(width: int, height: int, at_most: int) -> tuple[int, int]:
-    """A picture's size at one of the widths: never enlarged, never less than a pixel."""
+    """Return an image's size scaled down to a width of `at_most`; never enlarged, and at least one pixel high."""
     if width <= at_most:
         return width, height
     return at_most, max(1, round(height * at_most / width))

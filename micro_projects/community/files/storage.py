@@ -1,4 +1,4 @@
-"""The installation's own storage of bytes: never spoken with inside a write transaction."""
+"""Access to the configured file storage. Do not call it inside a write transaction."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from micro_projects.community.files import stores
 
 
 def new_token() -> str:
-    """A random name nobody can guess."""
+    """Return an unguessable token for a new file."""
     return secrets.token_urlsafe(18)
 
 
 def store() -> stores.Store:
-    """What STORAGE_URL names, opened once by each process: connections cross no fork."""
+    """Return the STORAGE_URL backend, cached per process so that connections do not cross a fork."""
     key = f"storage of {os.getpid()}"
     made: stores.Store | None = current_app.extensions.get(key)
     if made is None:
@@ -29,45 +29,45 @@ def store() -> stores.Store:
 
 
 def folder(token: str) -> Path:
-    """The folder of one file, where the storage is one; ValueError for what is no token of ours."""
+    """Return a file's directory in local storage. Raises `ValueError` for a malformed token."""
     return stores.Folder(Path(current_app.extensions["settings"].storage_url)).place(token)
 
 
 def part(token: str, name: str) -> Path:
-    """Where one part lies in it."""
+    """Return the path of one part of a file in local storage."""
     return folder(token) / name
 
 
 def write(token: str, bodies: Mapping[str, bytes]) -> None:
-    """Keep the parts of one file, so that they are there before the row that names them."""
+    """Store a file's parts durably, by name. Call this before committing its row."""
     store().write(token, bodies)
 
 
 def read(token: str, name: str) -> bytes:
-    """One part; FileNotFoundError when it is not there."""
+    """Return the content of one part of a file. Raises `FileNotFoundError` if it is missing."""
     return store().read(token, name)
 
 
 def sendable(token: str, name: str) -> Path | BytesIO:
-    """The same, as a browser is sent it."""
+    """Return one part of a file as a path or stream for `send_file`. Raises `FileNotFoundError` if it is missing."""
     return store().sendable(token, name)
 
 
 def discard(token: str) -> None:
-    """Remove what no row names: the act it was uploaded for was refused."""
+    """Delete all parts of a file from the storage."""
     store().discard(token)
 
 
 def tokens() -> Iterator[str]:
-    """Every token that is stored, for finding bytes without a row and rows without bytes."""
+    """Iterate over the tokens of all stored files."""
     return store().tokens()
 
 
 def old(before: float) -> Iterator[str]:
-    """Every token, and every file left half written, not touched since `before`."""
+    """Iterate over the stored and half-written files last modified before the Unix time `before`."""
     return store().old(before)
 
 
 def discard_old(name: str) -> None:
-    """Remove what `old` told of."""
+    """Delete a storage entry by the name that `old` returned."""
     store().discard_old(name)

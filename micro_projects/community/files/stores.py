@@ -1,6 +1,6 @@
-"""Where bytes can lie: in a folder, or in a bucket of S3-compatible storage that several machines share.
+"""File storage backends: a local directory, or an S3-compatible bucket that several servers can share.
 
-Either way a file's parts are ``ab/TOKEN/PART``, so that other programs can copy them from one to the other.
+Both use the layout ``ab/TOKEN/PART``, so ordinary tools can copy between them.
 """
 
 from __future__ import annotations
@@ -26,63 +26,66 @@ TOKEN = re.compile(r"[A-Za-z0-9_-]{24}")
 
 
 def checked(token: str) -> str:
-    """The token; ValueError for what is none of ours."""
+    """Return `token` if it is well formed, else raise `ValueError`."""
     if not TOKEN.fullmatch(token):
         raise ValueError("not a token")
     return token
 
 
 class Store(Protocol):
-    """What either can do. One that does not answer raises OSError, as a broken disk does."""
+    """The interface of a storage backend. An unavailable backend raises `OSError`."""
 
     def write(self, token: str, bodies: Mapping[str, bytes]) -> None:
-        """Keep the parts of one file, so that they are there before the row that names them."""
+        """Store a file's parts durably, by name. Call this before committing its row."""
 
     def read(self, token: str, name: str) -> bytes:
-        """One part; FileNotFoundError when it is not there."""
+        """Return the content of one part of a file. Raises `FileNotFoundError` if it is missing."""
 
     def sendable(self, token: str, name: str) -> Path | BytesIO:
-        """The same, as a browser is sent it."""
+        """Return one part of a file as a path or stream for `send_file`.
+
+        Raises `FileNotFoundError` if it is missing.
+        """
 
     def parts(self, token: str) -> list[str]:
-        """The names of a file's parts; none when it is not there."""
+        """Return the names of a file's parts; empty if the file does not exist."""
 
     def discard(self, token: str) -> None:
-        """Remove a file."""
+        """Delete all parts of a file."""
 
     def tokens(self) -> Iterator[str]:
-        """Every file's token."""
+        """Iterate over the tokens of all stored files."""
 
     def old(self, before: float) -> Iterator[str]:
-        """What was not touched since `before`, half-written files as well."""
+        """Iterate over the stored and half-written files last modified before the Unix time `before`."""
 
     def discard_old(self, name: str) -> None:
-        """Remove what `old` told of."""
+        """Delete an entry by the name that `old` returned."""
 
     def fault(self) -> str:
-        """Why nothing can be kept here, in one line; empty when all is well."""
+        """Return a one-line reason why the storage is unusable, or "" if it works."""
 
 
 def at(url: str, settings: Settings) -> Store:
-    """The storage at a folder or at ``s3://BUCKET/PREFIX``, whose key is in the settings."""
+    """Return the backend for a directory path or ``s3://BUCKET/PREFIX``, with credentials from `settings`."""
     return Bucket(url, settings) if url.startswith("s3://") else Folder(Path(url).absolute())
 
 
 class Folder:
-    """A folder per token, written whole or not at all."""
+    """Local storage with one directory per file, written atomically."""
 
     def __init__(self, root: Path) -> None:
         self.root = root
 
     def place(self, token: str) -> Path:
-        """The folder of one file."""
+        """Return the directory of the file with this token."""
         return self.root / checked(token)[:2] / token
 
     def write(self, token: str, bodies: Mapping[str, bytes]) -> None:
-        """Onto the disk for good."""
+        """Write and sync a file's parts in a temporary directory, then rename it into place."""
         target = self.place(token)
         making = target.with_name(f".{target.name}")
-        shutil.rmtree(making, ignore_errors=True)  # of a copy that was broken off
+        shutil.rmtree(making, ignore_errors=True)  # left by an interrupted copy
         making.mkdir(parents=True)
         for name, body in bodies.items():
             with (making / name).open("xb") as part:
@@ -94,42 +97,42 @@ class Folder:
             _sync(kept)
 
     def read(self, token: str, name: str) -> bytes:
-        """From the disk."""
+        """Return the content of one part of a file. Raises `FileNotFoundError` if it is missing."""
         return (self.place(token) / name).read_bytes()
 
     def sendable(self, token: str, name: str) -> Path:
-        """Where it lies: the system sends it without reading it here."""
+        """Return a part's path, so that the server can stream it. Raises `FileNotFoundError` if it is missing."""
         path = self.place(token) / name
         if not path.is_file():
             raise FileNotFoundError(path)
         return path
 
     def parts(self, token: str) -> list[str]:
-        """The files in its folder."""
+        """Return the sorted names of a file's parts; empty if the file does not exist."""
         place = self.place(token)
         return sorted(part.name for part in place.iterdir()) if place.is_dir() else []
 
     def discard(self, token: str) -> None:
-        """With its folder."""
+        """Delete a file's directory, if it exists."""
         shutil.rmtree(self.place(token), ignore_errors=True)
 
     def tokens(self) -> Iterator[str]:
-        """The folders that are whole."""
+        """Iterate over the tokens of the completely written files."""
         return (place.name for place in self._places() if TOKEN.fullmatch(place.name))
 
     def old(self, before: float) -> Iterator[str]:
-        """Those left half written have a dot before their token."""
+        """Yield the directories last modified before the Unix time `before`; half-written ones start with a dot."""
         for place in self._places():
             if TOKEN.fullmatch(place.name.removeprefix(".")) and place.stat().st_mtime < before:
                 yield place.name
 
     def discard_old(self, name: str) -> None:
-        """By the name that `old` gave."""
+        """Delete a directory by the name that `old` returned."""
         place = self.place(name.removeprefix("."))
         shutil.rmtree(place.with_name(name), ignore_errors=True)
 
     def fault(self) -> str:
-        """A folder is made when it is needed; what ails the disk `doctor` says."""
+        """Return "" (no fault): directories are created on demand, and `doctor` checks the disk."""
         return ""
 
     def _places(self) -> Iterator[Path]:
@@ -147,7 +150,7 @@ def _sync(directory: Path) -> None:
 
 
 class Bucket:
-    """Objects below a prefix. Half a file that was left by a crash is named by no row, and swept like the others."""
+    """S3 storage under a key prefix. A partial file left by a crash has no row and is swept as an orphan."""
 
     def __init__(self, url: str, settings: Settings) -> None:
         self.url, self._settings = url, settings
@@ -156,13 +159,13 @@ class Bucket:
         self._prefix = f"{parts.path.strip('/')}/".removeprefix("/")
 
     def write(self, token: str, bodies: Mapping[str, bytes]) -> None:
-        """Part by part."""
+        """Upload each of a file's parts as an object."""
         with self._asking():
             for name, body in bodies.items():
                 self._client.put_object(self.name, self._key(token) + name, BytesIO(body), len(body))
 
     def read(self, token: str, name: str) -> bytes:
-        """In one answer."""
+        """Download one part of a file. Raises `FileNotFoundError` if it is missing."""
         with self._asking():
             answer = self._client.get_object(self.name, self._key(token) + name)
             try:
@@ -172,34 +175,34 @@ class Bucket:
                 answer.release_conn()
 
     def sendable(self, token: str, name: str) -> BytesIO:
-        """Its bytes: whoever may see them is asked here, so browsers are not sent to the bucket."""
+        """Return a part as an in-memory stream. Browsers are not sent to the bucket, as access is checked here."""
         return BytesIO(self.read(token, name))
 
     def parts(self, token: str) -> list[str]:
-        """The objects below its name."""
+        """Return the sorted names of a file's parts; empty if the file does not exist."""
         return sorted(one.object_name.rpartition("/")[2] for one in self._listed(self._key(token)))
 
     def discard(self, token: str) -> None:
-        """Each of its parts."""
+        """Delete all objects of a file."""
         names = self.parts(token)
         with self._asking():
             for name in names:
                 self._client.remove_object(self.name, self._key(token) + name)
 
     def tokens(self) -> Iterator[str]:
-        """Each once, though it has several parts."""
+        """Iterate over the distinct tokens in the bucket."""
         return iter(self._touched())
 
     def old(self, before: float) -> Iterator[str]:
-        """By the storage's own clock."""
+        """Iterate over the tokens last modified before the Unix time `before`, by the storage server's clock."""
         return (token for token, at in self._touched().items() if at < before)
 
     def discard_old(self, name: str) -> None:
-        """As any other."""
+        """Delete a file by the token that `old` returned."""
         self.discard(name)
 
     def fault(self) -> str:
-        """Asked without the usual patience of the library: somebody waits for the start."""
+        """Return why the bucket is unusable (missing settings, unreachable or nonexistent), or "" if it works."""
         told = self._settings
         if not (told.storage_endpoint and told.storage_key and told.storage_secret):
             return f"{self.url} needs MICRO_PROJECTS_STORAGE_ENDPOINT, MICRO_PROJECTS_STORAGE_KEY and its _SECRET"
@@ -208,7 +211,7 @@ class Bucket:
                 there = self._client.bucket_exists(self.name)
         except OSError as error:
             return str(error.strerror)
-        except ValueError as error:  # a name or port that the library does not take
+        except ValueError as error:  # the client rejected the bucket name or port
             return f"{self.url}: {error}"
         return "" if there else f"there is no bucket {self.name} at {told.storage_endpoint}"
 
@@ -229,7 +232,7 @@ class Bucket:
 
     @cached_property
     def _client(self) -> Minio:
-        """It knows the key it is given, and looks for no other."""
+        """Return the S3 client, which uses only the configured credentials."""
         import urllib3
         from minio import Minio
 
@@ -250,7 +253,7 @@ class Bucket:
 
     @contextmanager
     def _asking(self) -> Iterator[None]:
-        """What the storage refuses, or a way to it that is lost, is a fault of the disk to everybody else."""
+        """Translate S3 and network errors to `OSError`, and a missing key to `FileNotFoundError`."""
         from minio.error import MinioException, S3Error
         from urllib3.exceptions import HTTPError
 

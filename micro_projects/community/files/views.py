@@ -1,4 +1,4 @@
-"""Serving photos and documents, each under its own policy."""
+"""Views that serve photos and documents under a restrictive content security policy."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from micro_projects.web.context import get_actor_or_none
 
 POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox"
 BRIEFLY = "private, max-age=600"
-"""A file may be hidden, withheld or taken away: no cache on the way keeps it, a browser for ten minutes."""
+"""Files can be hidden or redacted later, so only the browser may cache them, for ten minutes."""
 
 
 @bp.get("/files/<token>/<int:width>")
 @allow("files.read")
 def photo(token: str, width: int) -> Any:
-    """A photo in one of its widths; for a withheld one, on whatever page it stood, a picture that says so."""
+    """Serve a photo in one of its widths, or redirect to a placeholder if it is redacted."""
     row = queries.openable(token, get_actor_or_none())
     require(row.is_photo and width in rules.WIDTHS, rules.NO_FILE)
     return redirect(url_for("static", filename="img/withheld.svg")) if row.is_withheld else sent(row, width)
@@ -30,14 +30,17 @@ def photo(token: str, width: int) -> Any:
 @bp.get("/files/<token>/document")
 @allow("files.read")
 def document(token: str) -> Any:
-    """A document, to be saved: never opened inside our pages."""
+    """Serve a document as a download, never inline."""
     row = queries.openable(token, get_actor_or_none())
     require(not row.is_photo, rules.NO_FILE)
     return sent(row)
 
 
 def sent(row: File, width: int | None = None, *, on_record: bool = False) -> Response:
-    """The bytes under a policy that lets nothing in them act; a withheld file's only to who looks `on_record`."""
+    """Return a sandboxed response with the file's content.
+
+    Raises `Refused` (410) if it is redacted, unless the access is audited (`on_record`).
+    """
     require(on_record or not row.is_withheld, rules.WITHHELD)
     response = _unless_kept(row, queries.part_name(row, width))
     response.headers["Content-Security-Policy"] = POLICY
@@ -48,8 +51,8 @@ def sent(row: File, width: int | None = None, *, on_record: bool = False) -> Res
 
 
 def _unless_kept(row: File, part: str) -> Response:
-    """What the browser has is not fetched from the storage, which may be a bucket: its bytes never change."""
-    etag = f"{row.token}.{part}"  # the same from every machine
+    """Send a file part, or 304 without touching the storage if the browser has it; content never changes."""
+    etag = f"{row.token}.{part}"  # identical on every server
     if request.method in ("GET", "HEAD") and request.if_none_match.contains_weak(etag):
         return Response(status=304, headers={"ETag": f'"{etag}"'})
     try:

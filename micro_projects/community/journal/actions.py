@@ -1,4 +1,4 @@
-"""Writing the journal, making subjects, and the one way a state changes."""
+"""Write audit entries, create subjects and apply state transitions."""
 
 from __future__ import annotations
 
@@ -23,31 +23,34 @@ from micro_projects.kernel.state_machine import WRONG_STATE, Machine
 from micro_projects.kernel.subject import Subject
 
 FEW = 5
-"""Rows of the journal that wait for the session's next flush; more are written at once."""
+"""Up to this many audit entries go through the ORM session; more are bulk-inserted."""
 
 
 def write_audit_entry(
     by: Actor, act: str, ref: Subject | None, at: datetime, *, on_behalf_of: int | None = None, **facts: Any
 ) -> None:
-    """One journal row. `facts` hold codes, ids, numbers; never a name, a text, or a ballot's choice."""
+    """Add an audit entry for the action `act`.
+
+    `facts` may hold codes, ids and numbers, never names, user text or ballot choices.
+    """
     db.session.add(JournalEntry(**_row(by, act, ref, at, on_behalf_of, facts)))
 
 
 def write_each(
     by: Actor, act: str, about: Sequence[tuple[Subject | None, int | None]], at: datetime, /, **facts: Any
 ) -> None:
-    """`write` for each subject, on behalf of the person beside it; more than a few without an object for each."""
+    """Add an audit entry for each (subject, person acted for) pair in `about`, in bulk if there are many."""
     rows = [_row(by, act, ref, at, person, facts) for ref, person in about]
     if len(rows) <= FEW:
         db.session.add_all(JournalEntry(**row) for row in rows)
         return
-    db.session.flush()  # what was written before stands before
+    db.session.flush()  # preserve the order of entries
     stored = {"at": bulk.encode_instant(at)}
     bulk.insert_rows(JournalEntry, " ".join(rows[0]), [tuple((row | stored).values()) for row in rows])
 
 
 def write_at_once(acts: Iterable[tuple[Actor, str, Subject]], at: datetime) -> None:
-    """A row for each, by one plain statement: for short acts that thousands do in the same hour."""
+    """Insert an audit entry for each (actor, action, subject) in one statement; for group commits."""
     rows = [_row(by, act, ref, at, None, {}) for by, act, ref in acts]
     insert_few(db.session.connection(), JournalEntry.__table__, rows)
 
@@ -70,7 +73,7 @@ def _row(
 
 
 def new_subject(kind: str, code: str, place_id: int, path: str, cycle_id: int | None = None) -> SubjectRow:
-    """The row whose key a new proposal, project, session … shares."""
+    """Create, flush and return the subject row whose id a new proposal, project or session will share."""
     row = SubjectRow(kind=kind, code=code, place_id=place_id, path=path, cycle_id=cycle_id)
     db.session.add(row)
     db.session.flush()
@@ -87,7 +90,7 @@ def _swap(model: Any) -> Update:
 
 
 def _flush_more_than_journal() -> None:
-    """No guard reads the journal: the rows of many steps in a row go together."""
+    """Flush pending changes unless they are only audit entries, which no trigger reads and which can be batched."""
     session = db.session()
     if session.dirty or session.deleted or any(type(one) is not JournalEntry for one in session.new):
         session.flush()
@@ -103,15 +106,15 @@ def apply_transition(
     on_behalf_of: int | None = None,
     **facts: Any,
 ) -> None:
-    """Take step `act` of `machine` on `row` by compare-and-swap, and journal it as ``<kind>.<act>``.
+    """Apply the transition `act` of `machine` to `row` by compare-and-swap, and audit it as ``<kind>.<act>``.
 
-    Refused (`WRONG_STATE`) when the table has no such step, or somebody else just took one.
+    Raises `Refused` (409) if the current state has no such transition or changed concurrently.
     """
     move_all([row], machine, act, by=by, at=at, on_behalf_of=on_behalf_of, **facts)
 
 
 def move_each(rows: Iterable[HasState], machine: Machine, act: str, *, by: Actor, at: datetime) -> None:
-    """`move` for rows of one table, in their order: those that follow each other in one state by one statement."""
+    """Apply a transition to rows of one table in order, with one UPDATE per run of rows in the same state."""
     for alike in [list(same) for _, same in groupby(rows, lambda one: one.state)]:
         move_all(alike, machine, act, by=by, at=at)
 
@@ -126,10 +129,10 @@ def move_all(
     on_behalf_of: int | None = None,
     **facts: Any,
 ) -> None:
-    """`move` for rows of one table that are in one state, by one statement."""
+    """Apply a transition like `apply_transition` to rows of one table that share a state, with one UPDATE."""
     if not rows:
         return
-    with db.session.no_autoflush:  # what was set for the step is not written before it is allowed
+    with db.session.no_autoflush:  # do not flush the caller's changes before the transition is validated
         source = rows[0].state
     target = machine.target(source, act)
     _flush_more_than_journal()

@@ -1,6 +1,6 @@
-"""Where an act belongs, so that whoever audits a place or follows a project finds it: to a subject, else to a place.
+"""Attribute an audit entry to a subject, or else an area, so that auditors can find it.
 
-A payment, a motion or an objection has no code of its own to be looked for; it leads to what has one.
+Payments, motions and objections have no searchable code of their own, so they are attributed to their parent.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ WAYS = (
     *("project_id", "session_id", "forum_id", "cycle_id", "subject_id"),
     *("acceptance_id", "item_id", "notice_id", "place_id"),
 )
-"""Columns that lead on, the nearest first."""
+"""Columns to follow to a parent, nearest first."""
 ALONE = frozenset(
     {
         *("people.sign_in", "people.change_password", "people.change_phone", "people.add_person"),
@@ -28,18 +28,18 @@ ALONE = frozenset(
         *("payee_account.confirm", "payee_account.refuse", "payee_account.replace"),
     }
 )
-"""Acts about one person, firm or machine, or the whole district: whoever audits that reads them."""
+"""Actions that belong to no subject or area; the district's auditors see them."""
 
 
 class Belongs(NamedTuple):
-    """To what; neither for an act of the whole district."""
+    """The subject or area of an audit entry; both are None for a district-wide action."""
 
     subject_id: int | None = None
     place_id: int | None = None
 
 
 def belongs(ref: Subject | None, facts: dict[str, Any]) -> Belongs:
-    """Where an act about `ref` belongs; one about nothing that is kept says its place in its facts."""
+    """Return the subject or area that an audit entry about `ref` belongs to, falling back to ``facts["place"]``."""
     if ref is not None and ref.kind in _subjects():
         return Belongs(ref.id)
     found = Belongs()
@@ -83,5 +83,5 @@ def _subject_tables() -> frozenset[str]:
 
 @cache
 def _tables() -> dict[str, Any]:
-    """The table of each kind that is no subject: it has the kind's name, but for payments."""
+    """Return the model class by kind, which is the table name except for payments."""
     return _by_table() | {"payment": _by_table()["payment_request"]}

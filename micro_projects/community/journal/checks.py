@@ -1,4 +1,4 @@
-"""Invariants 1, 11, 13 and 14 on the data: every state was reached by journalled steps of its table."""
+"""Doctor checks for invariants 1, 11, 13 and 14: every state was reached by valid, audited transitions."""
 
 from __future__ import annotations
 
@@ -17,13 +17,15 @@ from micro_projects.kernel.state_machine import CLOCK, Machine
 
 TRANSITIONS, CLOCKED, ONCE, STUCK = "1 transitions", "11 clock", "13 once", "14 stuck"
 UNNAMED = frozenset({"mediation"})
-"""Kinds whose steps are journalled without whose they are: that nobody is named does not make them the clock's."""
+"""Kinds whose transitions are audited anonymously, so a missing person does not mean the scheduler."""
 Move = tuple[str, str, str, int | None]
-"""Act, from, to, and who (None: the clock)."""
+"""Action, source state, target state and person id (None for the scheduler)."""
 
 
 def transitions() -> Iterator[Finding]:
-    """Each state equals where its journal leads, each step is one of the table, taken by one who may."""
+    """Yield findings where a row's state disagrees with its audit trail, or a transition was invalid or not the
+    scheduler's to make.
+    """
     moves = _moves()
     for table, machine in MACHINES.items():
         columns = Base.metadata.tables[table].c

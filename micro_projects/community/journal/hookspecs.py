@@ -1,4 +1,4 @@
-"""Declarations of the hooks and events for the journal."""
+"""Declarations of the hooks and events for the audit trail."""
 
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Who has a part in subjects: asked of each kind's package, of many at once where that can answer so."""
+"""Find the people with a conflict of interest in subjects, through each kind's hook."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from micro_projects.kernel.subject import Subject
 
 
 def of(subjects: Iterable[Subject]) -> dict[int, set[int]]:
-    """By each subject's id: authors, contractors, kin. A kind that nobody answers for is left out."""
+    """Return the ids of people with a conflict of interest (authors, contractors, relatives) by subject id.
+
+    Kinds without a hook are omitted.
+    """
     by_kind: dict[str, list[int]] = {}
     for one in subjects:
         by_kind.setdefault(one.kind, []).append(one.id)
@@ -23,5 +26,5 @@ def of(subjects: Iterable[Subject]) -> dict[int, set[int]]:
 
 
 def in_any(subjects: Iterable[Subject]) -> set[int]:
-    """All of them together."""
+    """Return the ids of people with a conflict of interest in any of the subjects."""
     return set().union(*of(subjects).values())

@@ -1,4 +1,4 @@
-"""Subjects (one real table for all the procedure speaks about), the journal, and a state on a row."""
+"""The subject table, the audit trail, the state mixin and the scheduler's completion records."""
 
 from datetime import datetime
 
@@ -12,7 +12,7 @@ from micro_projects.kernel.subject import Subject
 
 
 class SubjectRow(Base):
-    """One thing the procedure speaks about; the table of its kind shares the key."""
+    """The common row of a proposal, project, session or other subject; the kind's own table shares its id."""
 
     __tablename__ = "subject"
     __table_args__ = (
@@ -24,63 +24,63 @@ class SubjectRow(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     kind: Mapped[str]
     code: Mapped[str]
-    """What people call it, in addresses too: ``FT-LH-2026-001``."""
+    """The public code, also used in URLs: ``FT-LH-2026-001``."""
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
     path: Mapped[str]
-    """The place's path, kept here so that access needs no join; places never move."""
+    """Copy of the area's path, so that access checks need no join; areas never move."""
     cycle_id: Mapped[int | None] = mapped_column(ForeignKey("cycle.id", use_alter=True))
 
 
 class IsSubject:
-    """Mixed into the table of a kind: shares the subject's key and shows its fields."""
+    """Mixin for models that extend `SubjectRow`: shares its id and exposes its fields."""
 
     KIND = ""
 
     @declared_attr
     def id(cls) -> Mapped[int]:
-        """The subject's id."""
+        """Declare the primary key, which references the subject row."""
         return mapped_column(ForeignKey("subject.id"), primary_key=True)
 
     @declared_attr
     def subject(cls) -> Mapped[SubjectRow]:
-        """The subject's row, always loaded along."""
+        """Declare the eagerly loaded relationship to the subject row."""
         return relationship(SubjectRow, lazy="joined", innerjoin=True, foreign_keys=[cls.id])  # type: ignore[list-item]
 
     @property
     def ref(self) -> Subject:
-        """Kind and id, for packages below."""
+        """Return a generic reference (kind and id) to this record."""
         return Subject(self.KIND, self.id)
 
     @property
     def code(self) -> str:
-        """What people call it."""
+        """Return the subject's public code, such as ``FT-LH-2026-001``."""
         return self.subject.code
 
     @property
     def place_id(self) -> int:
-        """Where it belongs."""
+        """Return the id of the subject's administrative area."""
         return self.subject.place_id
 
     @property
     def path(self) -> str:
-        """The path of that place."""
+        """Return the path of the subject's administrative area."""
         return self.subject.path
 
     @property
     def cycle_id(self) -> int | None:
-        """The cycle it belongs to, if any."""
+        """Return the id of the subject's cycle, or None."""
         return self.subject.cycle_id
 
 
 class HasState:
-    """Mixed into a row that moves along a transition table; changed by `community.journal.actions.move` only."""
+    """Mixin for models with a state machine. Change the state only through `actions.apply_transition`."""
 
     state: Mapped[str] = mapped_column(index=True)
     state_since: Mapped[datetime]
 
 
 class JournalEntry(Base):
-    """One act: codes and ids only, never names or texts of persons."""
+    """An audit entry. It holds only codes and ids, never names or user text."""
 
     __tablename__ = "journal"
     __table_args__ = (
@@ -94,18 +94,18 @@ class JournalEntry(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     at: Mapped[datetime] = mapped_column(index=True)
     person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """None: the clock."""
+    """None for the scheduler."""
     on_behalf_of: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """Whom a worker helped in person (代办)."""
+    """The person on whose behalf staff acted, as in assisted service (代办)."""
     act: Mapped[str]
     subject_kind: Mapped[str | None]
     subject_id: Mapped[int | None]
     about_id: Mapped[int | None]
-    """The subject by whose code it is found: a payment's project. Equal to `subject_id` where that is one."""
+    """The subject it is filed under, such as a payment's project; equals `subject_id` if that is a subject row."""
     place_id: Mapped[int | None]
-    """Where there is no such subject: the place."""
+    """The area it is filed under, if there is no such subject."""
     facts: Mapped[str]
-    """Canonical JSON: what the act decided, in codes and numbers."""
+    """Canonical JSON of the action's details, as codes and numbers."""
 
 
 append_only("journal")
@@ -113,7 +113,7 @@ never_deleted("subject")
 
 
 class DueWork(Base):
-    """One thing the clock did: when it was due and when it was done. The row is the claim."""
+    """A scheduled job's completed item. Inserting the row claims the item, so that it runs only once."""
 
     __tablename__ = "due_work"
 

@@ -1,4 +1,4 @@
-"""Reading the journal."""
+"""Queries on the audit trail."""
 
 from __future__ import annotations
 
@@ -15,17 +15,20 @@ from micro_projects.kernel.subject import Subject
 
 _NEWEST = select(func.max(JournalEntry.id))
 LATELY = timedelta(hours=2)
-"""Longer than the hour after which the clock asks again anyway."""
+"""Window of `moved_lately`; longer than the hour after which the scheduler rechecks anyway."""
 
 
 def newest_act(now: datetime) -> int | None:
-    """The last row of the journal: work `turns_on` it that a step which is not disclosed can make due."""
+    """Return the id of the latest audit entry; a `Job.turns_on` function for work that any action can make due."""
     return db.session.scalar(_NEWEST)
 
 
 @cache
 def moved_lately(model: type[HasState]) -> Callable[[datetime], object]:
-    """Work `turns_on` this that only a step of such a row makes due. Its `state_since` needs an index."""
+    """Return a `Job.turns_on` function that reads the model's recent transitions.
+
+    Its `state_since` needs an index.
+    """
     return lambda now: {tuple(row) for row in db.session.execute(*_moved(now - LATELY, now, model=model))}
 
 
@@ -36,13 +39,13 @@ def _moved(since: datetime, now: datetime, *, model: type[HasState]) -> Executab
 
 
 def was_done(act: str, since: datetime) -> bool:
-    """Whether anybody did it since then."""
+    """Return whether the audit trail has the action `act` after `since`."""
     query = select(JournalEntry.id).where(JournalEntry.at > since, JournalEntry.act == act)
     return db.session.scalar(query.limit(1)) is not None
 
 
 def history(ref: Subject) -> Sequence[JournalEntry]:
-    """Every act on a subject, oldest first."""
+    """Return a subject's audit entries, oldest first."""
     query = select(JournalEntry).where(
         JournalEntry.subject_id == ref.id, JournalEntry.subject_kind == ref.kind
     )
@@ -50,5 +53,5 @@ def history(ref: Subject) -> Sequence[JournalEntry]:
 
 
 def subject(kind: str, code: str) -> SubjectRow | None:
-    """The subject people call `code`."""
+    """Return the subject with this kind and code, or None."""
     return db.session.scalar(select(SubjectRow).where(SubjectRow.kind == kind, SubjectRow.code == code))

@@ -1,8 +1,8 @@
-"""Times that the clock fills in: what `Job.among` compares with, in the place of an instant or a day that is known.
+"""Time placeholders for `Job.among` conditions, which the scheduler fills in on each pass.
 
     Job("proposal.d1", d1_ready, post_d1, among=any_of(due_queries.without_d1(NOW)))
 
-So one statement tells of all kinds of work at once whether any of it is due.
+This lets one precompiled query test all jobs for due work.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from micro_projects.web.formatting import ZONE
 
 
 class Later:
-    """So long after the clock looks."""
+    """An SQL placeholder for the time of the scheduler's pass plus an offset."""
 
     def __init__(self, by: timedelta = timedelta()) -> None:
         self.by = by
@@ -33,7 +33,7 @@ class Later:
 
 
 class LaterDay(Later):
-    """The local day then."""
+    """An SQL placeholder for the local date of the scheduler's pass plus an offset."""
 
     def __clause_element__(self) -> ColumnElement[Any]:
         return literal_column(f":{_name('day', self.by)}", Date())
@@ -45,18 +45,18 @@ Day = date | LaterDay | BindParameter[date]
 
 
 def any_of(query: Select[*tuple[Any, ...]]) -> Exists:
-    """That it finds anything."""
+    """Return an EXISTS condition that is true if `query` has any rows."""
     one: ColumnElement[int] = literal_column("1")
     return query.with_only_columns(one, maintain_column_froms=True).order_by(None).exists()
 
 
 def parameter(name: str) -> BindParameter[Any]:
-    """What a statement calls by such a name."""
+    """Return the typed bind parameter for a placeholder name."""
     return bindparam(name, type_=Date() if name.startswith("day") else UtcDateTime())
 
 
 def value(name: str, now: datetime) -> datetime | date:
-    """What it means `now`."""
+    """Return the time or date that a placeholder name, such as ``at_m3600``, stands for at `now`."""
     kind, sign, seconds = name.partition("_m") if "_m" in name else name.partition("_p")
     by = timedelta(seconds=int(seconds)) * (-1 if sign == "_m" else 1)
     return now.astimezone(ZONE).date() + by if kind == "day" else now + by

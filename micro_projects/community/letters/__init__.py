@@ -1,1 +1,5 @@
-"""Messages to people: their inbox here, e-mail where given; each package names its own (``notifications.py``)."""
+"""The notification inbox, and following of proposals and projects.
+
+Start with `send_notification` in `actions.py`. Each package words its own notifications in ``notifications.py``,
+and `community.delivery` forwards them by SMS, e-mail or WeCom.
+"""

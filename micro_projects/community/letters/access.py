@@ -1,4 +1,4 @@
-"""Who may read messages and follow: everybody their own."""
+"""Permissions for notifications and following."""
 
 from micro_projects.web.access import SIGNED_IN
 

@@ -1,4 +1,4 @@
-"""Writing to people, marking read, following."""
+"""Send notifications, mark them as read, and follow subjects."""
 
 from __future__ import annotations
 
@@ -28,16 +28,18 @@ from micro_projects.web.i18n.messages import Sentence
 def send_notification(
     people: Iterable[int | None], sentence: Sentence, url: str, now: datetime, *, at_once: bool = False
 ) -> None:
-    """Put one message into each person's inbox, within the act that causes it; for many, right after it.
+    """Put a notification in each person's inbox in the current transaction; the scheduler delivers large mailings.
 
-    `at_once`: it weighs as much as one with a deadline, though it names no day.
+    With `at_once`, it is forwarded immediately, like one with a deadline, instead of in the daily digest.
     """
     at_once = at_once or rules.names_a_day(sentence.facts, now.astimezone(ZONE).date())
     _write(people, sentence, url, None, now, rules.DEADLINE if at_once else rules.ORDINARY)
 
 
 def press(people: Iterable[int | None], sentence: Sentence, url: str, now: datetime) -> None:
-    """What anybody can cause again and again: at once, but for who has yet to open the like of the last day."""
+    """Send an urgent notification that others can trigger repeatedly, throttled: it is not urgent for recipients
+    with an unread one from the last day.
+    """
     told = {one for one in people if one is not None}
     lately = queries.pressed_since(told, sentence.msgid, now - timedelta(days=1))
     send_notification(told - lately, sentence, url, now, at_once=True)
@@ -45,7 +47,7 @@ def press(people: Iterable[int | None], sentence: Sentence, url: str, now: datet
 
 
 def send_to_followers(ref: Subject, sentence: Sentence, now: datetime, *, told: Iterable[int] = ()) -> None:
-    """One message to all who follow a subject, but not to those `told` already; it leads to the subject."""
+    """Notify a subject's followers, except those already `told`. The notification links to the subject."""
     _write(queries.followers(ref.id) - set(told), sentence, "", ref.id, now)
 
 
@@ -58,7 +60,7 @@ def _write(
     least: int = rules.ORDINARY,
 ) -> None:
     weight = max(least, rules.weight(sentence.facts, now))
-    if sentence.entry:  # a letter is never changed, and the sentence may be withheld
+    if sentence.entry:  # store only a reference: notifications are immutable, and the entry may be redacted
         sentence = Sentence(rules.DISCLOSED, {"entry": sentence.entry})
     kept = canonical.dump(sentence.kept()).decode()
     message = _message(people, now, weight, msgid=sentence.msgid, facts=kept, url=url, subject_id=subject_id)
@@ -78,7 +80,7 @@ def put(
     weight: int,
     subject_id: int | None = None,
 ) -> None:
-    """A sentence as it is kept, into each inbox now, however many they are."""
+    """Insert an already serialised message into each person's inbox immediately, however many there are."""
     _into_inboxes([_message(people, now, weight, msgid=msgid, facts=facts, url=url, subject_id=subject_id)])
 
 
@@ -88,14 +90,14 @@ class _Message(NamedTuple):
 
 
 def _message(people: Iterable[int | None], now: datetime, weight: int, **said: Any) -> _Message:
-    """Where this installation sends messages, it goes on from the inbox."""
+    """Build a pending notification, with a forwarding time if any delivery channel is configured."""
     tell_at = rules.tell_at(weight, now, ZONE) if current_app.extensions["settings"].channels else None
     said |= {"at": now, "weight": weight, "tell_at": tell_at}
     return _Message(sorted({one for one in people if one is not None}), said)
 
 
 def _post(messages: Iterable[_Message]) -> None:
-    """Letters for what goes to a few; past `rules.IN_AN_ACT`, what goes to many is left to the clock."""
+    """Insert notifications directly up to `rules.IN_AN_ACT` recipients, and queue larger ones as mailings."""
     at_once, later, room = [], [], rules.IN_AN_ACT
     for one in messages:
         if len(one.people) <= max(room, rules.FEW):
@@ -116,7 +118,7 @@ def _into_inboxes(messages: Iterable[_Message]) -> None:
 
 
 def deliver_next() -> bool:
-    """The clock: the oldest mailing becomes its letters, of the time when it was written. Whether there was one."""
+    """Turn the oldest queued mailing into notifications with its original time; return whether there was one."""
     oldest = select(func.min(Mailing.id)).scalar_subquery()
     row = db.session.execute(delete(_MAILING).where(_MAILING.c.id == oldest).returning(_MAILING)).first()
     if row is not None:
@@ -132,7 +134,7 @@ _gathered: ContextVar[list[_Message] | None] = ContextVar("letters_together", de
 
 @contextmanager
 def batch_notifications() -> Iterator[None]:
-    """Around a part of an act that writes to many, to each something else: they are written at its end."""
+    """Collect the notifications sent in the block and insert them together at its end."""
     if _gathered.get() is not None:
         yield
         return
@@ -146,14 +148,14 @@ def batch_notifications() -> Iterator[None]:
 
 
 def mark_read(by: Actor, letter: Letter, now: datetime) -> None:
-    """One message was opened. Nothing of the procedure: no journal row."""
+    """Mark a notification as read. This is not audited."""
     permit(by, "letters.mark_read", 0, "")
     if letter.read_at is None:
         letter.read_at = now
 
 
 def mark_all_read(by: Actor, up_to: int, now: datetime) -> None:
-    """All messages up to the newest one seen; what came since stays unread."""
+    """Mark the actor's notifications with ids up to `up_to` as read; later ones stay unread."""
     permit(by, "letters.mark_read", 0, "")
     db.session.execute(
         update(Letter)
@@ -163,7 +165,7 @@ def mark_all_read(by: Actor, up_to: int, now: datetime) -> None:
 
 
 def follow(by: Actor, subject: SubjectRow, now: datetime) -> None:
-    """Hear of every disclosed step of a subject; once more is the same as once."""
+    """Subscribe the actor to a subject's disclosures; idempotent."""
     permit(by, "letters.follow", subject.place_id, subject.path)
     row = db.session.get(Follow, (by.id, subject.id))
     if row is None:
@@ -176,7 +178,7 @@ def follow(by: Actor, subject: SubjectRow, now: datetime) -> None:
 
 
 def unfollow(by: Actor, subject: SubjectRow, now: datetime) -> None:
-    """Hear of it no more."""
+    """Unsubscribe the actor from a subject; idempotent."""
     permit(by, "letters.unfollow", subject.place_id, subject.path)
     row = db.session.get(Follow, (by.id, subject.id))
     if row is not None and row.stopped_at is None:
@@ -185,7 +187,9 @@ def unfollow(by: Actor, subject: SubjectRow, now: datetime) -> None:
 
 
 def let_follow(people: Iterable[int | None], ref: Subject, now: datetime) -> None:
-    """Make those follow whom it concerns (author, seconders), except who once followed or stopped."""
+    """Subscribe people such as the author and supporters to a subject, except those who follow or once unfollowed
+    it.
+    """
     known = set(db.session.scalars(select(Follow.person_id).where(Follow.subject_id == ref.id)))
     new, since = sorted({p for p in people if p is not None} - known), bulk.encode_instant(now)
     bulk.insert_rows(Follow, "person_id subject_id since", [(person, ref.id, since) for person in new])

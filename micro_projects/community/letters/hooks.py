@@ -1,4 +1,4 @@
-"""What letters hears: whatever is disclosed of a followed subject reaches its followers."""
+"""Event listeners that notify followers and account holders."""
 
 from __future__ import annotations
 
@@ -25,20 +25,20 @@ ON_NOTICE = N_("您关注的“%(title)s”有新的公示；有不同意见，�
 
 
 def disclosed(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> None:
-    """A disclosure about a subject: its own sentence is the message. Notices come by `on_notice`."""
+    """Send a disclosure's summary to its subject's followers, except for notices, which `on_notice` handles."""
     if not kind.startswith("notice."):
         actions.send_to_followers(ref, sentence, now)
 
 
 def mended(person_id: int, now: datetime) -> None:
-    """Somebody else changed what the roll says of them."""
+    """Notify a resident that staff corrected their roll entry."""
     actions.send_notification(
         [person_id], build_message(MENDED), url_for("people.roll_check"), now, at_once=True
     )
 
 
 def on_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
-    """A notice about one or many subjects; whoever has a part in one has a message of the notice's own."""
+    """Notify the followers of a new notice's subjects, except interested parties, who are notified separately."""
     with queries.followers_of([ref.id for ref in subjects]), actions.batch_notifications():
         concerned = [ref for ref in subjects if queries.followers(ref.id)]
         titles, parts = queries.titles(concerned), interested.of(concerned)
@@ -48,14 +48,14 @@ def on_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
 
 
 def moved(proposal: Any, act: str, now: datetime) -> None:
-    """A step of a proposal; its author has a message of the proposal's own."""
+    """Notify a proposal's followers of a transition, except its author, who is notified separately."""
     actions.send_to_followers(
         proposal.ref, build_message(MOVED, title=proposal.title), now, told=[proposal.author_id]
     )
 
 
 def follow_part(proposal: Any, actor: Actor | None, now: datetime) -> str:
-    """The button on a proposal's page, for whoever is signed in: one statement."""
+    """Render the follow button for a proposal's page; empty for anonymous users and drafts."""
     if actor is None or actor.person_id is None or proposal.number is None:
         return Markup()
     following = queries.follows(actor.id, proposal.id)
@@ -65,7 +65,7 @@ def follow_part(proposal: Any, actor: Actor | None, now: datetime) -> str:
 
 
 def waiting(person_id: Any) -> Any:
-    """What the statement about whoever is signed in asks as well: how many letters they have not read."""
+    """Return the SELECT that adds the unread notification count to the query that loads the signed-in user."""
     waits = select(func.count()).where(Letter.person_id == person_id, Letter.read_at.is_(None))
     return select(literal(UNREAD), waits.scalar_subquery(), literal(""), literal(0))
 

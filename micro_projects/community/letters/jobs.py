@@ -1,4 +1,4 @@
-"""What the clock does for the inbox: what an act had to say to many."""
+"""The scheduled job that turns queued mailings into notifications."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from micro_projects.kernel.jobs import Due, Job
 
 
 def mailings(now: datetime) -> Iterator[Due]:
-    """All that wait, as one piece of work."""
+    """Yield one due item covering all queued mailings, if there are any."""
     first, last = db.session.execute(select(func.min(Mailing.at), func.max(Mailing.at))).one()
     if first is not None:
         yield Due(last.isoformat(), first)
 
 
 def delivered(due: Due, now: datetime) -> None:
-    """The pieces left nothing to do."""
+    """Do nothing: the job's `piece` function has already delivered the mailings."""
 
 
 JOBS = (

@@ -1,4 +1,4 @@
-"""Messages to people, and what they follow."""
+"""Notifications, queued mailings and subscriptions."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class Letter(Base):
-    """One message (a message id and what fills it, so that each reads it in their language)."""
+    """A notification, stored as a message id and values so that it can be shown in either language."""
 
     __tablename__ = "letter"
     __table_args__ = (
@@ -34,26 +34,26 @@ class Letter(Base):
     at: Mapped[datetime]
     msgid: Mapped[str]
     facts: Mapped[str]
-    """Canonical JSON; never a ballot's choice."""
+    """Canonical JSON of the placeholder values; never contains a ballot's choices."""
     url: Mapped[str]
-    """Where it leads; empty when it came because a subject is followed: then to that."""
+    """The link target; empty if the notification links to the followed subject."""
     subject_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"))
-    """The followed subject it came for."""
+    """The followed subject that caused it."""
     read_at: Mapped[datetime | None]
     weight: Mapped[int] = mapped_column(default=0, server_default="0")
     """A key of `rules.WEIGHTS`."""
     tell_at: Mapped[datetime | None]
-    """When it is sent on outside; empty once that was seen to, and where nothing is sent."""
+    """When to forward it by SMS, e-mail or WeCom; None once done or if no channel is configured."""
 
 
 class Mailing(Base):
-    """One message to many, in one row until the clock has put a letter into the inbox of each."""
+    """A notification for many people, queued in one row until the scheduler delivers it."""
 
     __tablename__ = "mailing"
 
     id: Mapped[int] = mapped_column(primary_key=True)
     people: Mapped[str]
-    """Their keys, parted by spaces. All else is as in their letters."""
+    """Space-separated person ids. The other columns are copied to each `Letter`."""
     at: Mapped[datetime]
     msgid: Mapped[str]
     facts: Mapped[str]
@@ -64,7 +64,7 @@ class Mailing(Base):
 
 
 class Follow(Base):
-    """Somebody wants to hear of every disclosed step of a subject (关注), until they stop."""
+    """A person's subscription (关注) to a subject's disclosures."""
 
     __tablename__ = "follow"
     __table_args__ = (Index("ix_follow_subject_id", "subject_id"),)
@@ -73,7 +73,7 @@ class Follow(Base):
     subject_id: Mapped[int] = mapped_column(ForeignKey("subject.id"), primary_key=True)
     since: Mapped[datetime]
     stopped_at: Mapped[datetime | None]
-    """Who stopped is never made to follow again without asking."""
+    """When they unfollowed; they are then never resubscribed automatically."""
 
 
 never_deleted("letter")

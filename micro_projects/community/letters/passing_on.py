@@ -1,4 +1,4 @@
-"""Whom no letter reaches while a limit runs against them: the workers of their community are asked to go there."""
+"""Ask community workers to visit residents who face a deadline but cannot be notified electronically."""
 
 from __future__ import annotations
 
@@ -17,14 +17,16 @@ from micro_projects.web.i18n.messages import Sentence
 
 
 def without_address(person_ids: Sequence[int]) -> list[int]:
-    """Who of these has neither an account nor an address that is served."""
+    """Return those of the people who have neither an active account nor an address on a configured channel."""
     unread = codes.without_password(person_ids)
     reached = codes.reached_by(unread, ADDRESSES)
     return [one for one in unread if one not in reached]
 
 
 def unreached(person_ids: Sequence[int], place_id: int) -> dict[int, str]:
-    """Those of them who are on that roll: their entry's code."""
+    """Return roll entry codes, by person id, for those of the people on the community's roll who cannot be
+    notified.
+    """
     left = without_address(person_ids)
     query = select(RollEntry.person_id, RollEntry.code).where(
         RollEntry.person_id.in_(left), RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
@@ -33,7 +35,7 @@ def unreached(person_ids: Sequence[int], place_id: int) -> dict[int, str]:
 
 
 def ask_workers(path: str, told: Iterable[tuple[Sentence, str]], now: datetime) -> None:
-    """Each sentence, with where it leads, at once to the workers of a place."""
+    """Send each (message, URL) in `told` as an urgent notification to the community workers of the area at `path`."""
     workers = [one.person_id for one in people.holders(path, now, ["worker"])]
     with actions.batch_notifications():
         for sentence, url in told:

@@ -1,4 +1,4 @@
-"""Reading messages and who follows what."""
+"""Queries for notifications and subscriptions."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from micro_projects.kernel.subject import Subject
 
 
 def unread(person_id: int) -> int:
-    """How many messages a person has not read: for the frame, one statement."""
+    """Return the number of a person's unread notifications."""
     return db.session.scalar(*_unread(person_id)) or 0
 
 
@@ -34,7 +34,7 @@ def _unread(person_id: int) -> Select[int]:
 
 
 def pressed_since(people: Collection[int], msgid: str, since: datetime) -> set[int]:
-    """Who of these people was told the same at once since then, and has not read it."""
+    """Return those of `people` who have an unread urgent notification with this message id from after `since`."""
     query = select(Letter.person_id).where(Letter.person_id.in_(people), Letter.read_at.is_(None))
     same = (Letter.msgid == msgid, Letter.at > since, Letter.weight > rules.ORDINARY)
     return set(db.session.scalars(query.where(*same)))
@@ -42,9 +42,10 @@ def pressed_since(people: Collection[int], msgid: str, since: datetime) -> set[i
 
 @cache
 def words() -> dict[str, Label[str]]:
-    """A letter's `msgid` and `facts` as they are read: a disclosure's sentence from the log, unless it is withheld.
+    """Return SQL expressions for a notification's displayed `msgid` and `facts`, resolving log references and
+    redactions.
 
-    Letters of earlier releases have a copy of that sentence.
+    Notifications from earlier releases hold a copy of the log entry's text instead of a reference.
     """
     entered = letter_hooks.select_logged_message(Letter.subject_id, Letter.at, Letter.facts)
     withheld = letter_hooks.select_message_withheld(Letter.subject_id, Letter.at, Letter.msgid, Letter.facts)
@@ -61,7 +62,7 @@ def words() -> dict[str, Label[str]]:
 
 
 def as_read(ids: Collection[int]) -> dict[int, dict[str, Any]]:
-    """The same of these letters, by id."""
+    """Return the displayed `msgid` and `facts` (see `words`) by notification id."""
     rows = db.session.execute(*_select_as_read(list(ids))) if ids else ()
     return {id_: {"facts": canonical.load(facts.encode()), "msgid": msgid} for id_, msgid, facts in rows}
 
@@ -72,7 +73,7 @@ def _select_as_read(ids: Sequence[int]) -> Select[int, str, str]:
 
 
 class Shown(NamedTuple):
-    """One message as the inbox shows it; `kind` and `code` when it came because that is followed."""
+    """An inbox row; `kind` and `code` identify the followed subject, if any."""
 
     id: int
     at: datetime
@@ -84,7 +85,7 @@ class Shown(NamedTuple):
 
 
 def inbox(person_id: int, before: int, limit: int) -> Sequence[Shown]:
-    """A person's messages, newest first, before an id (0: from the newest)."""
+    """Return a person's notifications with ids below `before` (0: no limit), newest first."""
     query, given = _inbox(person_id, limit)
     rows = db.session.execute(query.where(Letter.id < before) if before else query, given)
     return [Shown(r[0], r[1], r[2], canonical.load(r[3].encode()), r[4], r[5], r[6]) for r in rows]
@@ -110,7 +111,7 @@ def _inbox(person_id: int, limit: int) -> Select[*tuple[Any, ...]]:
 
 
 def titles(subjects: Iterable[Subject]) -> dict[int, str]:
-    """What people call subjects, by id: a proposal's or a project's title, else the code."""
+    """Return display names by subject id: the title of a proposal or project, otherwise the code."""
     refs = list(subjects)
     named: dict[int, str] = {}
     for kind in {ref.kind for ref in refs} & {"proposal", "project"}:
@@ -123,7 +124,7 @@ def titles(subjects: Iterable[Subject]) -> dict[int, str]:
 
 
 def pages(subject_ids: Collection[int]) -> dict[int, str]:
-    """Where followed subjects are read, by id: where their letters lead."""
+    """Return the page URL of each subject, by id."""
     if not subject_ids:
         return {}
     rows = db.session.execute(
@@ -140,7 +141,7 @@ def pages(subject_ids: Collection[int]) -> dict[int, str]:
 
 
 def letter(person_id: int, letter_id: int) -> Letter:
-    """One of a person's own messages; refused (404) when it is not theirs."""
+    """Return one of a person's notifications. Raises `Refused` (404) if it is not theirs."""
     query = select(Letter).where(Letter.id == letter_id, Letter.person_id == person_id)
     return require_found(db.session.scalar(query), rules.NO_LETTER)
 
@@ -150,7 +151,9 @@ _asked: ContextVar[Mapping[int, set[int]]] = ContextVar("followers_asked", defau
 
 @contextmanager
 def followers_of(subject_ids: Iterable[int]) -> Iterator[None]:
-    """Around an act that takes a step of many subjects: who follows them is asked once. Nobody begins to meanwhile."""
+    """Preload these subjects' followers in one query for `followers` calls in the block, which must not add
+    followers.
+    """
     found_: dict[int, set[int]] = {one: set() for one in subject_ids}
     for one, person in db.session.execute(*_select_followers_of(list(found_))):
         found_[one].add(person)
@@ -168,7 +171,7 @@ def _select_followers_of(subject_ids: Sequence[int]) -> Select[int, int]:
 
 
 def followers(subject_id: int) -> set[int]:
-    """Who follows a subject now."""
+    """Return the ids of the people who currently follow a subject."""
     if (known := _asked.get().get(subject_id)) is not None:
         return known
     return set(db.session.scalars(*_followers(subject_id)))
@@ -180,7 +183,7 @@ def _followers(subject_id: int) -> Select[int]:
 
 
 def follows(person_id: int, subject_id: int) -> bool:
-    """Whether a person follows a subject: for its button."""
+    """Return whether a person currently follows a subject."""
     return db.session.scalar(*_follows(person_id, subject_id)) is not None
 
 
@@ -191,11 +194,11 @@ def _follows(person_id: int, subject_id: int) -> Select[int]:
 
 
 def followed_subject(kind: str, code: str) -> SubjectRow:
-    """A subject that can be followed; refused (404) when there is none."""
+    """Return the followable subject with this kind and code. Raises `Refused` (404) if there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == kind, SubjectRow.code == code)
     return require_found(db.session.scalar(query) if kind in rules.FOLLOWED else None, rules.NO_SUBJECT)
 
 
 def subject(subject_id: int) -> SubjectRow:
-    """The subject a message came for."""
+    """Return the subject row with this id, which must exist."""
     return db.session.get_one(SubjectRow, subject_id)

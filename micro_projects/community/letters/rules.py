@@ -1,4 +1,4 @@
-"""Refusals about messages and following; how much a message weighs, and when it is sent on outside: pure."""
+"""Pure notification rules: weights (priorities), forwarding times and errors."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ NO_SUBJECT = Refusal(
 )
 WITHHELD = N_("这条消息的内容已遮盖。")
 DISCLOSED = N_("您关注的项目有新进展，请打开看看。")
-"""With the fact `entry`, all that a letter keeps of a disclosure: it is read as that entry's sentence."""
+"""Stored with the fact `entry` in place of a disclosure's text; the log entry's text is displayed instead."""
 
 ORDINARY, DEADLINE, VOTE = 0, 1, 2
 WEIGHTS = {
@@ -22,15 +22,15 @@ WEIGHTS = {
     DEADLINE: N_("只要有期限、等我办的事"),
     VOTE: N_("只要投票和征集提案"),
 }
-"""The lightest that somebody wants to hear of outside."""
+"""Labels for the preference that sets the minimum weight to forward."""
 FEW, IN_AN_ACT, IN_A_MAILING = 10, 100, 300
-"""People who always have their letter at once; letters that one step writes itself; those in one act of the clock."""
+"""Recipients: always notified directly; notified directly per call; per queued mailing."""
 EVENING = 18
-"""The hour at which the day's ordinary messages are sent on, as one."""
+"""Local hour of the daily digest of ordinary notifications."""
 
 
 def weight(facts: Mapping[str, Any], now: datetime) -> int:
-    """A message that names a time to come has a deadline: when something ends, or a meeting begins."""
+    """Return `DEADLINE` if the message's facts include a future time, else `ORDINARY`."""
     named = (
         datetime.fromisoformat(v["moment"]) if isinstance(v, dict) and "moment" in v else v
         for v in facts.values()
@@ -39,13 +39,15 @@ def weight(facts: Mapping[str, Any], now: datetime) -> int:
 
 
 def names_a_day(facts: Mapping[str, Any], today: date) -> bool:
-    """Whether it names a day that is not over: a deadline to whom it is written, though not to who only follows."""
+    """Return whether the message's facts include a date from `today` on; a deadline for direct recipients, but not
+    followers.
+    """
     days = (v["day"] for v in facts.values() if isinstance(v, dict) and "day" in v)
     return any(datetime.fromisoformat(day).date() >= today for day in days)
 
 
 def tell_at(weight: int, now: datetime, zone: tzinfo) -> datetime:
-    """When a message is sent on: at once, or with the day's others."""
+    """Return when to forward a notification: now if it outweighs `ORDINARY`, else at the next daily digest."""
     if weight > ORDINARY:
         return now
     evening = now.astimezone(zone).replace(hour=EVENING, minute=0, second=0, microsecond=0)

@@ -1,4 +1,4 @@
-"""The inbox, and following."""
+"""Views for the inbox and for following subjects."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/letters")
 @allow("letters.read")
 def inbox() -> Any:
-    """A person's messages, newest first."""
+    """Show the user's notifications, newest first."""
     rows = queries.inbox(get_actor().id, paging.after_id(), paging.SIZE + 1)
     shown = paging.page(rows, lambda row: row.id)
     return render_template(
@@ -43,7 +43,7 @@ def _text(row: queries.Shown) -> str:
 @bp.post("/letters/<int:number>/open")
 @allow("letters.mark_read")
 def open_letter(number: int) -> Any:
-    """Mark one read and go where it leads."""
+    """Mark a notification as read and redirect to its target."""
     with begin_write() as now:
         letter = queries.letter(get_actor().id, number)
         actions.mark_read(get_actor(), letter, now)
@@ -55,7 +55,7 @@ def open_letter(number: int) -> Any:
 @bp.post("/letters/read")
 @allow("letters.mark_read")
 def read_all() -> Any:
-    """Mark all read, up to the newest the page showed."""
+    """Mark all notifications as read, up to the newest one that the page showed."""
     typed = request.form.get("up_to", "")
     with begin_write() as now:
         actions.mark_all_read(get_actor(), parse_integer(typed) or 0, now)
@@ -65,7 +65,7 @@ def read_all() -> Any:
 @bp.post("/follow/<kind>/<code>")
 @allow("letters.follow")
 def follow(kind: str, code: str) -> Any:
-    """Follow a subject."""
+    """Follow a subject and redirect back."""
     with begin_write() as now:
         subject = queries.followed_subject(kind, code)
         actions.follow(get_actor(), subject, now)
@@ -75,7 +75,7 @@ def follow(kind: str, code: str) -> Any:
 @bp.post("/unfollow/<kind>/<code>")
 @allow("letters.unfollow")
 def unfollow(kind: str, code: str) -> Any:
-    """Stop following a subject."""
+    """Unfollow a subject and redirect back."""
     with begin_write() as now:
         subject = queries.followed_subject(kind, code)
         actions.unfollow(get_actor(), subject, now)

@@ -1,4 +1,4 @@
-"""Who may do what with accounts, roles and the roll."""
+"""Permissions for accounts, roles and the roll."""
 
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, role
 

@@ -1,4 +1,4 @@
-"""A file of people with their roles (``people import``): one line for each role, every bad line named."""
+"""Parse and validate the staff file of ``people import``, which has one row per role."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ TABLE = Table(
 )
 
 TURN = 2
-"""Lines that one act takes: everybody else waits some 4 ms for each."""
+"""Rows per transaction; each holds the write lock for about 4 ms."""
 
 
 _NAME = N_("姓名是空的或太长。")
@@ -59,7 +59,7 @@ _LOGIN_FORM = re.compile(r"[a-z0-9][a-z0-9._\-]{1,79}")
 
 @dataclass(frozen=True, slots=True)
 class RoleLine:
-    """One good line. `login` is empty where people choose their account's name themselves."""
+    """A valid row. `login` is empty if the person will choose it."""
 
     name: str
     login: str
@@ -70,11 +70,13 @@ class RoleLine:
     national_id: str = ""
     phone: str = ""
     within: int = 0
-    """Where a name alone tells a person: the place, or a grid's community."""
+    """The area in which the name alone identifies the person: the row's area, or a grid's community."""
 
     @property
     def same(self) -> tuple[str, ...]:
-        """What tells this person from the others of the file."""
+        """Return the key that identifies this person in the file: login, else ID number, else name with phone or
+        area.
+        """
         if self.login:
             return ("login", self.login)
         if self.national_id:
@@ -88,7 +90,10 @@ def read(
     taken: frozenset[str],
     grids: Mapping[int, int] | None = None,
 ) -> tuple[list[RoleLine], list[Fault]]:
-    """Good lines and every fault. `taken` are the logins that have an account; `grids` gives each its community."""
+    """Validate the rows; return the valid lines and all faults.
+
+    `taken` holds existing logins, and `grids` maps grid ids to community ids.
+    """
     words = {**{key: key for key in ROLES}, **{name: key for key, name in ROLES.items()}}
     good: list[RoleLine] = []
     faults: list[Fault] = []
@@ -124,13 +129,17 @@ def read(
 def _otherwise(
     first: dict[tuple[str, str], tuple[str, int]], why: str, of: str, said: str, line: int
 ) -> tuple[bool, str, dict[str, object]]:
-    """The check that no line above says something else of an account or a number: the two would be one person."""
+    """Return the check (failed, message, values) that the identifier `of` had no value other than `said` in an
+    earlier row.
+    """
     before, at = first.setdefault((why, of), (said, line)) if of and said else (said, line)
     return before != said, why, {"other": at}
 
 
 def namesakes(lines: Iterable[RoleLine]) -> dict[str, tuple[int, int]]:
-    """The names in several lines that nothing else tells apart: in how many, and for how many people they are taken."""
+    """Return (row count, assumed number of people) for each name on several rows without a login, ID number or
+    phone.
+    """
     of: dict[str, list[int]] = {}
     for line in lines:
         if not (line.login or line.national_id or line.phone):
@@ -139,7 +148,7 @@ def namesakes(lines: Iterable[RoleLine]) -> dict[str, tuple[int, int]]:
 
 
 def in_turns(lines: Iterable[RoleLine]) -> Iterator[list[RoleLine]]:
-    """The lines for one short act after the other; those of one person stay together."""
+    """Split the lines into batches for short transactions, with each person's lines in one batch."""
     of: dict[tuple[str, ...], list[RoleLine]] = {}
     for line in lines:
         of.setdefault(line.same, []).append(line)

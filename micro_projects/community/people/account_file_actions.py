@@ -1,4 +1,4 @@
-"""The people of a file take up their roles."""
+"""Create the people, accounts and roles of an imported staff file."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ def take_up(
     now: datetime,
     held: Container[RoleLine] = (),
 ) -> list[int]:
-    """Every line's role; accounts of new names, without a password where `hashes` has none. The people, each once.
+    """Grant each line's role, creating people and accounts as needed; return the distinct person ids.
 
-    By whoever operates the machine. Who is known already keeps the account they have. `held`: lines whose role is
-    there already.
+    For the CLI; there is no permission check. `hashes` maps logins to password hashes, and existing accounts are
+    unchanged. Lines in `held` already have their role.
     """
     persons: dict[tuple[str, ...], int] = {}
     for line in lines:

@@ -1,4 +1,4 @@
-"""Which lines of a file of people are there already, so that nothing is made twice; and which name a stranger."""
+"""Queries that match a staff file against existing people and roles."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from micro_projects.kernel.text import is_masked
 
 
 def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
-    """The lines whose person holds that role there for that very term, and who that is.
+    """Return the person id for each line whose role is already held in that area for that exact term.
 
-    A person is known by number or telephone; without either by name, and by the account if the line names one.
+    People are matched by ID number or phone; failing both, by name and any login.
     """
     term = (RoleHolding.role, RoleHolding.place_id, RoleHolding.from_on, RoleHolding.until_on)
     query = (
@@ -43,7 +43,7 @@ def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
 
 
 def of_strangers(lines: Sequence[RoleLine]) -> set[str]:
-    """The identity numbers of these lines that are known under quite another name."""
+    """Return the lines' ID numbers that are registered under a clearly different name."""
     numbers: set[str] = set()
     for start in range(0, len(lines), AT_ONCE):
         typed = {line.national_id: line.name for line in lines[start : start + AT_ONCE] if line.national_id}
@@ -54,7 +54,7 @@ def of_strangers(lines: Sequence[RoleLine]) -> set[str]:
 
 
 def own_logins(there: Mapping[RoleLine, int]) -> set[str]:
-    """The accounts that these lines name, where each is that of the line's own person."""
+    """Return the logins in `there` (line to person id) that already belong to the line's own person."""
     query = select(Account.login, Account.person_id).where(Account.login.in_({line.login for line in there}))
     whose = {row.login: row.person_id for row in db.session.execute(query)}
     others = {line.login for line, person_id in there.items() if whose.get(line.login) != person_id}

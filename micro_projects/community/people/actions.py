@@ -1,4 +1,4 @@
-"""Accounts, roles with terms, the roll: every write."""
+"""Write operations for people, accounts, passwords and roles."""
 
 from __future__ import annotations
 
@@ -41,27 +41,27 @@ def _unpadded(length: int) -> str:
     return b64encode(secrets.token_bytes(length)).decode().rstrip("=")
 
 
-# Argon2id with OWASP's smallest parameters: a sign-in must not hold a small machine for a quarter second
+# Argon2id with OWASP's minimum parameters, so that sign-in stays fast on a small server.
 _HASHER = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
-_NOBODY = (  # the hash of nothing anybody can type, so that an unknown account takes as long as a known one
+_NOBODY = (  # a dummy hash, so that an unknown account takes as long to check as a real one
     f"$argon2id$v=19$m={_HASHER.memory_cost},t={_HASHER.time_cost},p={_HASHER.parallelism}"
     f"${_unpadded(_HASHER.salt_len)}${_unpadded(_HASHER.hash_len)}"
 )
 
 
 def hash_password(password: str) -> str:
-    """Argon2id; done outside the write transaction, it takes tens of milliseconds."""
+    """Return an Argon2id hash. It takes tens of milliseconds, so call it outside the write transaction."""
     return _HASHER.hash(password)
 
 
 def hash_if_strong(password: str) -> str:
-    """The hash of a password that somebody chose; refused when it is too weak."""
+    """Hash a user-chosen password. Raises `Refused` if it is too weak."""
     require(rules.strong(password), rules.WEAK_PASSWORD)
     return hash_password(password)
 
 
 def password_fits(account: Account | None, password: str) -> bool:
-    """Whether it is the account's password; equally slow when there is no account, or none was chosen yet."""
+    """Return whether the password is the account's. It takes equally long if there is no account or no password."""
     kept = account.password_hash if account else ""
     try:
         _HASHER.verify(kept or _NOBODY, password)
@@ -71,12 +71,12 @@ def password_fits(account: Account | None, password: str) -> bool:
 
 
 def note_attempt(login: str, address: str, now: datetime) -> None:
-    """Remember a failed sign-in for the waiting rule."""
+    """Record a failed sign-in for rate limiting."""
     record_attempts(attempt_keys(login, address), now)
 
 
 def record_attempts(keys: Iterable[bytes], now: datetime) -> None:
-    """Remember a try of anything that `rules.wait` limits, under each of its keys; some old ones go."""
+    """Record a rate-limited attempt under each key, and delete some expired records."""
     old = select(SignInAttempt.id).where(SignInAttempt.at < now - rules.WINDOW).order_by(SignInAttempt.at)
     db.session.execute(
         delete(SignInAttempt).where(SignInAttempt.id.in_(old.limit(rules.FORGOTTEN))),
@@ -86,17 +86,20 @@ def record_attempts(keys: Iterable[bytes], now: datetime) -> None:
 
 
 def attempt_keys(login: str, address: str) -> list[bytes]:
-    """The account's key; the address counts together with the account, so that nobody locks others out."""
+    """Return the rate-limit keys for a sign-in.
+
+    Login and IP address are combined, so that nobody can lock others out.
+    """
     return [queries.vault().index("attempt", f"{rules.typed_login(login)}|{address}")]
 
 
 def signed_in(by: Actor, now: datetime) -> None:
-    """A sign-in, journalled."""
+    """Write the audit entry for a sign-in."""
     journal.write_audit_entry(by, "people.sign_in", None, now)
 
 
 def change_password(by: Actor, account: Account, new_hash: str, now: datetime) -> None:
-    """A new password; every other sign-in of this account ends."""
+    """Set the actor's new password hash, invalidating existing sessions and unused activation codes."""
     permit(by, "people.change_password", 0, "")
     account.password_hash = new_hash
     account.epoch += 1
@@ -105,7 +108,10 @@ def change_password(by: Actor, account: Account, new_hash: str, now: datetime) -
 
 
 def add_person(by: Actor, name: str, now: datetime, *, in_full: bool = False, **fields: str) -> Person:
-    """Somebody new: the real name and `fields` (phone, address, national_id) encrypted, the public name shown."""
+    """Create a person with their name and `fields` (phone, address, national_id) encrypted.
+
+    The public name is masked unless `in_full`.
+    """
     person = Person(
         token=secrets.token_urlsafe(12), public_name=name if in_full else public_name(name), created_at=now
     )
@@ -121,7 +127,7 @@ def add_person(by: Actor, name: str, now: datetime, *, in_full: bool = False, **
                 PersonSecret(
                     person_id=person.id,
                     kind=kind,
-                    # of a national id the whole is kept as index only
+                    # a full ID number is stored only as a blind index
                     ciphertext=vault.seal(
                         key.wrapped, kind, part_of(value) if kind == "national_id" else value
                     ),
@@ -133,7 +139,7 @@ def add_person(by: Actor, name: str, now: datetime, *, in_full: bool = False, **
 
 
 def keep_secret(person_id: int, kind: str, value: str) -> None:
-    """Write one secret field anew."""
+    """Replace one encrypted personal field and its blind index."""
     db.session.execute(
         delete(PersonSecret).where(PersonSecret.person_id == person_id, PersonSecret.kind == kind)
     )
@@ -148,7 +154,10 @@ def keep_secret(person_id: int, kind: str, value: str) -> None:
 
 
 def keep_address(person_id: int, kind: str, value: str, now: datetime) -> None:
-    """Where messages go; empty: nowhere. A code that went to another address ends. The caller's act is journalled."""
+    """Set or, if `value` is empty, delete a contact address, cancelling codes sent to the old one.
+
+    The caller writes the audit entry.
+    """
     if value == (queries.secret(person_id, kind) or ""):
         return
     ending.end_sent([person_id], [kind], now)
@@ -161,7 +170,7 @@ def keep_address(person_id: int, kind: str, value: str, now: datetime) -> None:
 
 
 def name_in_full(person_id: int) -> str:
-    """Whoever takes a public office is named in full from then on: that name. The caller's act is journalled."""
+    """Unmask the public name of a person taking a public role, and return it. The caller writes the audit entry."""
     person = db.session.get_one(Person, person_id)
     if is_masked(person.public_name) and (name := queries.secret(person_id, "name")):
         person.public_name = name
@@ -172,7 +181,7 @@ def name_in_full(person_id: int) -> str:
 def add_account(
     by: Actor, place: Place, person: Person, login: str, password_hash: str, now: datetime
 ) -> Account:
-    """An account for a person, made by an administrator of the place."""
+    """Create an account for a person, as an administrator of the area. Raises `Refused` if the login is taken."""
     permit(by, "people.add_account", place.id, place.path)
     require(not queries.login_taken(login), rules.LOGIN_TAKEN)
     return make_account(by, place.id, person, login, password_hash, now)
@@ -181,7 +190,7 @@ def add_account(
 def make_account(
     by: Actor, place_id: int, person: Person, login: str, password_hash: str, now: datetime
 ) -> Account:
-    """An account whose password somebody else knows: for `add_account`, and for whoever operates the machine."""
+    """Create an account on a person's behalf without a permission check; for `add_account` and the CLI."""
     account = Account(person_id=person.id, login=rules.typed_login(login), password_hash=password_hash)
     db.session.add(account)
     if password_hash:
@@ -193,25 +202,28 @@ def make_account(
 def open_account(
     by: Actor, place: Place, name: str, login: str, password_hash: str, now: datetime, *, in_full: bool
 ) -> Account:
-    """An account for somebody not known yet; officials and members are named in full in public."""
+    """Create a new person and their account, as an administrator. `in_full` publishes the unmasked name."""
     permit(by, "people.add_account", place.id, place.path)
     person = add_person(by, name, now, in_full=in_full)
     return add_account(by, place, person, login, password_hash, now)
 
 
 def reset_password(by: Actor, place: Place, account: Account, new_hash: str, now: datetime) -> None:
-    """A forgotten password, at the counter: a worker for a resident without a role, an administrator for their own."""
+    """Reset a password for someone at the service counter.
+
+    Raises `Refused` unless `by` may help them (see `helped_by`).
+    """
     permit(by, "people.reset_password", place.id, place.path)
     require(helped_by(by, place.path, [account.person_id], now), rules.NOT_THEIR_ACCOUNT)
     set_anew(by, place, account, new_hash, now)
 
 
 def set_anew(by: Actor, place: Place, account: Account, new_hash: str, now: datetime) -> None:
-    """Somebody's password, set by others: for `reset_password`, and for whoever operates the machine."""
+    """Reset someone's password without a permission check, ending their sessions, codes and two-step verification."""
     account.password_hash = new_hash
     account.epoch += 1
     ending.end_codes([account.person_id], now)
-    forget_two_step(account.person_id)  # who lost the phone as well comes to the same counter
+    forget_two_step(account.person_id)  # this is also the recovery path for a lost phone
     journal.write_audit_entry(
         by, "people.reset_password", None, now, on_behalf_of=account.person_id, place=place.id
     )
@@ -219,7 +231,9 @@ def set_anew(by: Actor, place: Place, account: Account, new_hash: str, now: date
 
 
 def require_own_hand(by: Actor, now: datetime) -> None:
-    """Refuse who could be two people in one payment: who gives out accounts, and who just got theirs from others."""
+    """Raise `Refused` if the actor could be signing a payment as two people: an administrator, or one whose
+    password others recently set.
+    """
     require(not by.is_bound_by(frozenset({"admin"})), rules.GIVES_ACCOUNTS)
     since = office_queries.password_set_by_others(by.id, now - rules.THEIRS_AFTER)
     require(since is None, rules.NOT_YET_THEIRS, until=since and since + rules.THEIRS_AFTER)
@@ -228,7 +242,10 @@ def require_own_hand(by: Actor, now: datetime) -> None:
 def give_role(
     by: Actor, place: Place, person_id: int, role: str, from_on: date, until_on: date | None, now: datetime
 ) -> RoleHolding:
-    """A role in a place for a term."""
+    """Grant a role in an area for a term and return it.
+
+    Raises `Refused` for an invalid role or term, or if it is already held.
+    """
     permit(by, "people.give_role", place.id, place.path)
     require(role in rules.ROLES, rules.UNKNOWN_ROLE)
     require(role not in rules.BY_SEATS, rules.THROUGH_SEATS)
@@ -242,7 +259,7 @@ def give_role(
 def add_role_holding(
     by: Actor, place_id: int, person_id: int, role: str, from_on: date, until_on: date | None, now: datetime
 ) -> RoleHolding:
-    """Write a holding: for `give_role`, and for packages whose own acts make supervisors and contractors."""
+    """Grant a role without checks; for `give_role` and packages that appoint supervisors or contractors."""
     holding = RoleHolding(
         person_id=person_id, role=role, place_id=place_id, from_on=from_on, until_on=until_on
     )
@@ -254,7 +271,10 @@ def add_role_holding(
 
 
 def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datetime) -> None:
-    """End a term on a day."""
+    """End a role from the date `on`.
+
+    Raises `Refused` for a council seat, an invalid date or the district's last administrator.
+    """
     permit(by, "people.end_role", place.id, place.path)
     require(holding.place_id == place.id, rules.NO_HOLDING)
     require(holding.role not in rules.BY_SEATS, rules.THROUGH_SEATS)
@@ -282,7 +302,7 @@ def enrol(
     age_band: str | None = None,
     sex: str | None = None,
 ) -> RollEntry:
-    """One entry on a roll, for the founding of a district; files go through `roll.actions`."""
+    """Add one roll entry without checks and return it. File imports use the `roll` package instead."""
     entry = RollEntry(
         code=secrets.token_urlsafe(9),
         place_id=place_id,

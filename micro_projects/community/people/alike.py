@@ -1,4 +1,4 @@
-"""Whether two are alike in a name, a telephone or an address: compared by keyed hashes, nothing is read in clear."""
+"""Fuzzy comparison of names, and keyed hashes for matching names, phone numbers and addresses."""
 
 from __future__ import annotations
 
@@ -14,19 +14,20 @@ KINDS = ("name", "phone", "address")
 
 
 def bare(value: str) -> str:
-    """Without spaces, marks, width and case: ``0755-1`` and ``０７５５ 1`` are the same."""
+    """Return only the letters and digits, case- and width-folded, so that ``0755-1`` equals ``０７５５ 1``."""
     return "".join(c for c in normalize("NFKC", value).casefold() if c.isalnum())
 
 
 def may_be_one_name(typed: str, known: str) -> bool:
-    """Whether most of the shorter name agrees with the other. Masks and other ways of writing agree with anything.
+    """Return whether two names could be the same person's: most of the shorter matches, ignoring masks and rare
+    characters.
 
-    Two whole names of one length must also be read with the same initials: brothers differ in one character.
+    Names of equal length must also share their pinyin initials, since siblings often differ in one character.
     """
     one, other = bare(typed).replace("某", ""), bare(known).replace("某", "")  # zh only
     agree = sum(block.size for block in SequenceMatcher(None, one, other).get_matching_blocks())
     rare = 0
-    if not (one + other).isascii():  # GB 2312 has two bytes for the common simplified characters alone
+    if not (one + other).isascii():  # GB 2312 encodes only the common simplified characters
         rare = max(sum(len(c.encode("gb2312", "ignore")) < 2 for c in name) for name in (one, other))
     if one and other and 2 * (agree + rare) <= min(len(one), len(other)):
         return False
@@ -39,12 +40,14 @@ def _read_alike(one: str, other: str) -> bool:
 
 
 def mark(kind: str, value: str) -> bytes:
-    """The keyed hash of a value, as `bare` leaves it."""
+    """Return the keyed hash of a value normalised by `bare`."""
     return vault().index(f"alike:{kind}", bare(value))
 
 
 def marks_of(person_ids: Collection[int]) -> dict[int, frozenset[tuple[str, bytes]]]:
-    """By person, the marks of what is known of them: one statement. Erased people have none."""
+    """Return the (kind, keyed hash) pairs of each person's name, phone and address, in one query; empty for erased
+    people.
+    """
     found: dict[int, set[tuple[str, bytes]]] = {person_id: set() for person_id in person_ids}
     for person_id, kind, ciphertext, wrapped in sealed_fields(list(found), KINDS):
         found[person_id].add((kind, mark(kind, vault().open(wrapped, kind, ciphertext))))

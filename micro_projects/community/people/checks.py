@@ -1,4 +1,6 @@
-"""Invariant 1 on the data: every journalled step was taken by a holder of a listed role, in that place, then."""
+"""Doctor checks on people: transitions were made by role holders (invariant 1), nobody is duplicated, and the key
+fits.
+"""
 
 from __future__ import annotations
 
@@ -24,22 +26,22 @@ from micro_projects.web.formatting import ZONE
 
 CHECK = "1 transitions"
 CAUSES = frozenset({"motion.carry", "motion.lose", "motion.grant", "motion.deny", "objection.uphold"})
-"""What a decided motion or an upheld objection brings about is the same person's at the same instant."""
+"""Actions whose knock-on transitions are audited under the same person and time, and need no role of their own."""
 STANDS_FOR = {"panel": ("council_member",), "resident": ("worker",)}
-"""A panel is drawn from the council; a worker enters for residents who come in person (代办)."""
+"""Roles that may act for another: council members form panels, and workers assist residents (代办)."""
 ANYBODY = "count"
 BY_ANYBODY = frozenset({"objection", "matter", "partner", "need", "words_review", "forum_participant"})
-"""Here a resident is whom it concerns, on the roll or not: an objector, a partner, who has moved away since."""
+"""Kinds for which "resident" means the person concerned, who need not be on the roll."""
 OTHER_KEY = (
     "keys/people-1.key does not open the personal data in this database. Before anybody is served or imported, put "
     "the district's own in its place (or mount MICRO_PROJECTS_SHARED) and restart"
 )
 KEY_LOST = "people_key_lost"
-"""A file beside the folder of keys, made by hand: the district goes on without its key of personal data."""
+"""Marker file that an operator creates beside the keys directory to continue without the lost personal data key."""
 
 
 class Step(NamedTuple):
-    """A journalled step by a person."""
+    """An audited transition made by a person."""
 
     at: datetime
     person: int
@@ -52,7 +54,7 @@ class Step(NamedTuple):
 
 
 class _Term(NamedTuple):
-    """A role, or a place on the roll (``resident``), held from a day until another."""
+    """A dated term in a role, or on the roll (role ``resident``)."""
 
     role: str
     path: str
@@ -61,14 +63,17 @@ class _Term(NamedTuple):
 
 
 def holders() -> Iterator[Finding]:
-    """No step by somebody who held none of its roles there and then. Three statements."""
+    """Yield a finding for each transition made by someone who lacked a permitted role in that area then.
+
+    Three queries.
+    """
     steps, terms = list(_steps()), _terms()
     causes = {(s.person, s.at) for s in steps if s.act in CAUSES}
     by_of = {(f"{m.kind}.{s.act}", s.source, s.target): s.by for m in MACHINES.values() for s in m.steps}
     for step in steps:
         by = by_of.get((step.act, step.source, step.target))
         if by is None or ANYBODY in by or ("resident" in by and step.kind in BY_ANYBODY):
-            continue  # a step the table does not have is named by the journal's own check
+            continue  # unknown transitions are reported by the audit trail's own check
         if step.act not in CAUSES and (step.person, step.at) in causes:
             continue
         if not _holds(terms[step.person], by, step):
@@ -116,7 +121,7 @@ def _steps() -> Iterator[Step]:
 
 
 def _taken() -> tuple[ColumnElement[bool], ...]:
-    """What tells a journalled step by a person from everything else in the journal."""
+    """Return the conditions that select audit entries for transitions made by people."""
     return (
         JournalEntry.person_id.is_not(None),
         JournalEntry.subject_kind.in_({m.kind for m in MACHINES.values()}),
@@ -125,7 +130,7 @@ def _taken() -> tuple[ColumnElement[bool], ...]:
 
 
 def _terms() -> dict[int, list[_Term]]:
-    """By person; of the roll only those who took a step: it may be a million people."""
+    """Return role and roll terms by person id. Roll terms are loaded only for people who made a transition."""
     found: dict[int, list[_Term]] = defaultdict(list)
     roles = select(
         RoleHolding.person_id, RoleHolding.role, Place.path, RoleHolding.from_on, RoleHolding.until_on
@@ -144,7 +149,7 @@ def _terms() -> dict[int, list[_Term]]:
 
 
 def one_person_each() -> Iterator[Finding]:
-    """Nobody is registered twice: they could have two ballots, or sign twice for one payment."""
+    """Yield a finding for each person registered more than once, who could vote or sign a payment twice."""
     for same in joining.doubles():
         kept, *doubles = (person.token for person in queries.persons(same))
         to_run = "; ".join(f"micro-projects people join {kept} {double}" for double in doubles)
@@ -152,13 +157,17 @@ def one_person_each() -> Iterator[Finding]:
 
 
 def own_key() -> Iterator[Finding]:
-    """The master key opens the first person's data and the last one's: where none was found, a new one was made."""
+    """Yield a finding unless the master key unwraps both the first and the last person's data key."""
     if not all(_opened()):
         yield Finding("keys", OTHER_KEY)
 
 
 def require_own_key() -> None:
-    """Stop where it opens neither: whoever came under it would be there twice, and unreadable with the right one."""
+    """Raise `WrongSetting` if the master key unwraps neither the first nor the last data key, unless `KEY_LOST`
+    exists.
+
+    People added under a wrong key would be duplicated, and unreadable with the right one.
+    """
     settings = current_app.extensions["settings"]
     opened = _opened() if inspect(db.engine).has_table(PersonKey.__tablename__) else []
     db.session.rollback()

@@ -1,4 +1,4 @@
-"""``roll import`` and ``people import``: files put in by whoever operates the machine; a wrong line stops all."""
+"""The ``roll`` and ``people`` commands. An import with any invalid row writes nothing."""
 
 from __future__ import annotations
 
@@ -43,13 +43,13 @@ from micro_projects.web.import_feedback import fault as said
 from micro_projects.web.transactions import begin_write
 
 MOST_SLIPS = 2_000
-"""In the file of ``people slips``, which is typeset in memory."""
+"""Maximum slips in one ``people slips`` PDF, which is rendered in memory."""
 _FILE = click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 
 
 @click.group()
 def roll() -> None:
-    """The roll of a community (名册)."""
+    """Manage a community's resident roll (名册)."""
 
 
 @roll.command("import")
@@ -58,7 +58,7 @@ def roll() -> None:
 @click.option("--whole", is_flag=True, help="The file is the whole roll: who is not in it leaves.")
 @TOLD
 def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str]) -> None:
-    """Make a roll say what a table (XLSX, CSV) says: all of it, or nothing with every bad line named."""
+    """Import a resident roll from FILE (XLSX, CSV). If any row is invalid, list the errors and import nothing."""
     require_own_key()
     place = places.named(community)
     checked = roll_file.read(place, _read(file), now(), told_in(ROLL, columns))
@@ -101,7 +101,7 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
 
 @click.group()
 def people() -> None:
-    """Accounts and roles."""
+    """Manage accounts and roles."""
 
 
 _SLIPS = click.option(
@@ -117,10 +117,10 @@ _SLIPS = click.option(
 @_SLIPS
 @TOLD
 def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> None:
-    """Give people the roles of a table (CSV, XLSX); who is known already stays one person.
+    """Import staff and their roles from FILE (XLSX, CSV), matching people who already exist.
 
-    An account named in the file gets a password, printed once; with --slips, and without a name, its owner chooses.
-    Nothing is done while a line is wrong. Broken off, it goes on with the same file.
+    Accounts named in the file get a password that is printed once; with --slips, or without a login, the owner
+    chooses one. Nothing is imported if any row is invalid. To resume an interrupted import, run it again.
     """
     require_own_key()
     lines, there = _role_lines(file, columns)
@@ -144,7 +144,7 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
 
 
 def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dict[RoleLine, int]]:
-    """The lines of a file without a fault, and those of them that are there already, with their people."""
+    """Parse a staff file, exiting on errors; return its lines, and the person id for each line already imported."""
     table = account_file.TABLE
     read = tables.read(tables.read_workbook(_read(file)), table, told_in(table, columns))
     known = _known_places()
@@ -166,7 +166,7 @@ def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dic
 
 
 def _take_up(lines: Sequence[RoleLine], there: Container[RoleLine], *, with_passwords: bool) -> list[int]:
-    """One short act after the other; the passwords of each are printed as soon as they open an account."""
+    """Import the lines in short transactions, printing each batch's new passwords on commit; return the person ids."""
     everybody: list[int] = []
     heading = ["login,password"]
     for turn in account_file.in_turns(lines):
@@ -188,7 +188,7 @@ def _take_up(lines: Sequence[RoleLine], there: Container[RoleLine], *, with_pass
 @click.argument("place")
 @click.argument("to", metavar="FILE.pdf", type=click.Path(dir_okay=False, writable=True, path_type=Path))
 def print_slips(place: str, to: Path) -> None:
-    """Slips for all in office in PLACE (name or code) and below it who have no account: they choose the password."""
+    """Write activation slips for the staff without an account in PLACE (name or code) and below it."""
     require_own_key()
     where = places.named(place, "")
     waiting = [one.person_id for one in codes.officials(where.path, now())]
@@ -204,7 +204,7 @@ def print_slips(place: str, to: Path) -> None:
 
 
 def _print_slips(place: Place, person_ids: list[int], to: Path) -> None:
-    """The file is there, for nobody else to read, before its codes are in force."""
+    """Write the slips to an owner-only PDF file, and only then activate their codes."""
     drawn = activating.draw(person_ids)
     made = printing.slips(place, drawn, now())
     to.unlink(missing_ok=True)
@@ -217,14 +217,14 @@ def _print_slips(place: Place, person_ids: list[int], to: Path) -> None:
     click.echo(f"{len(drawn)} slips in {to}: print them, hand them out, delete the file", err=True)
 
 
-# A person's code may begin with a hyphen, and hold an "h" after it.
+# A person's token may start with "-h", which must not be parsed as an option.
 @people.command("join", context_settings={"ignore_unknown_options": True, "help_option_names": ["--help"]})
 @click.argument("kept")
 @click.argument("double")
 def join_people(kept: str, double: str) -> None:
-    """Somebody registered twice is one person again: DOUBLE becomes KEPT. `doctor` names them by these codes.
+    """Merge the duplicate person DOUBLE into KEPT, using the codes that `doctor` prints.
 
-    Look at the documents first. Whoever holds a role or took part in something is the one to keep.
+    Check their identity documents first. KEPT should be the one who holds a role or has taken part in something.
     """
     with begin_write() as at:
         twice = joining.join(CLOCK_ACTOR, queries.by_token(kept), queries.by_token(double), at)
@@ -235,9 +235,10 @@ def join_people(kept: str, double: str) -> None:
 @people.command("reset")
 @click.argument("login")
 def reset(login: str) -> None:
-    """A new password, printed once, for whom nobody at a counter can help: the only administrator, say.
+    """Reset LOGIN's password and print the new one, for example for the only administrator.
 
-    Two-step sign-in ends with it. As after any reset by others, everybody reads it and payments wait for seven days.
+    This also turns off two-step verification. Like any reset by others, it is disclosed and blocks the user from
+    handling payments for seven days.
     """
     account = queries.account(login)
     actor = queries.actor(account.person_id, now()) if account else None
@@ -253,7 +254,7 @@ def reset(login: str) -> None:
 
 
 def _password() -> str:
-    """A random one, without the leading hyphen that makes it a formula where the printed list is opened."""
+    """Return a random password without a leading hyphen, which a spreadsheet would read as a formula."""
     while (password := secrets.token_urlsafe(12)).startswith("-"):
         pass
     return password
@@ -265,7 +266,7 @@ def _read(file: Path) -> bytes:
 
 
 def _known_places() -> dict[str, int]:
-    """Every place by its code, and by its name where no other has it."""
+    """Return area ids by code, and also by name where the name is unique."""
     known = places.below([""])
     names = Counter(place.name for place in known)
     by_name = {place.name: place.id for place in known if names[place.name] == 1}
@@ -278,7 +279,7 @@ def _say(notes: Sequence[str]) -> None:
 
 
 def _stop_at(faults: list[Fault]) -> None:
-    """Say every bad line and stop; nothing was written."""
+    """Print each fault and exit with code 2, if there are any."""
     for fault in faults:
         click.echo(said(fault), err=True)
     if faults:

@@ -1,4 +1,4 @@
-"""What waits at the counter for those who keep a roll: one statement."""
+"""Task list items for residents' requests that await an identity check (one query)."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ WAITING = N_("%(place)s：%(number)s 位居民等您核对身份（开通账号�
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """A line for each community where somebody waits."""
+    """Return a task for each of the worker's or administrator's communities with pending requests."""
     paths = [h.path for h in actor.holdings if h.role in ("worker", "admin")]
     return [
         DeskItem(

@@ -1,4 +1,4 @@
-"""What this package puts in the public log; packages above say it. Shown in docs/disclosures.md."""
+"""Disclosure kinds about people and roles; higher packages write the entries."""
 
 from __future__ import annotations
 
@@ -42,4 +42,4 @@ KINDS = (
 CODES = {
     "role": ROLES,
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Display labels for the codes in these disclosures, by fact key (see `kernel.disclosure.Codes`)."""

@@ -1,4 +1,4 @@
-"""Forms of sign-in, accounts, roles and the roll: shape only."""
+"""Forms for sign-in, accounts, roles and the roll."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from micro_projects.web.forms import FileOrRows, Form, at_most, pasted_rows, req
 
 
 class SignIn(Form):
-    """Account and password."""
+    """The sign-in form."""
 
     login = StringField(
         _l("账号"), [required(_l("请填写账号。")), at_most(80)], render_kw={"autocomplete": "username"}
@@ -36,7 +36,7 @@ class SignIn(Form):
 
 
 class ChangePassword(Form):
-    """The old and the new password."""
+    """Form for changing one's own password."""
 
     old = PasswordField(
         _l("当前密码"), [required(), at_most(256)], render_kw={"autocomplete": "current-password"}
@@ -51,14 +51,14 @@ _CODE = {"autocomplete": "one-time-code", "inputmode": "numeric", "spellcheck": 
 
 
 class SignInCode(Form):
-    """The second step of signing in."""
+    """Form for the two-step verification code at sign-in."""
 
     code = StringField(_l("动态码"), [required(_l("请填写动态码。")), at_most(20)], render_kw=_CODE)
     submit = SubmitField(_l("登录"))
 
 
 class SetUpTwoStep(Form):
-    """A secret that the page made, a code that shows the phone has it, and the password."""
+    """Form for enabling two-step verification: the generated secret, a code that proves setup, and the password."""
 
     secret = HiddenField()
     code = StringField(_l("手机上显示的六位动态码"), [required(), at_most(20)], render_kw=_CODE)
@@ -69,14 +69,14 @@ class SetUpTwoStep(Form):
 
 
 class StopTwoStep(Form):
-    """A code, so that nobody at an open screen can do it."""
+    """Form for disabling two-step verification; it needs a code in case the screen was left unattended."""
 
     code = StringField(_l("动态码或恢复码"), [required(), at_most(20)], render_kw=_CODE)
     submit = SubmitField(_l("停用两步验证"))
 
 
 class ImportRoll(Form):
-    """A roll file."""
+    """Form for uploading or pasting a roll."""
 
     file = FileField(_l("名册文件"), [FileOrRows(_l("请选择名册文件。"))])
     pasted = pasted_rows()
@@ -84,25 +84,25 @@ class ImportRoll(Form):
 
 
 class ConfirmRoll(Form):
-    """A checked file, by its token."""
+    """Form for confirming a validated roll upload, identified by its token."""
 
     token = HiddenField()
     shown = HiddenField()
-    """The digest of what was shown."""
+    """Digest of the previewed changes."""
     submit = SubmitField(_l("确认导入"))
     leave = SubmitField()
-    """Pressed when who is not in the file leaves the roll."""
+    """The button that also removes residents who are not in the file."""
 
 
 class RemoveFromRoll(Form):
-    """Why somebody leaves the roll."""
+    """Form for the reason for removing a resident from the roll."""
 
     reason = StringField(_l("移出原因"), [required(), at_most(200)])
     submit = SubmitField(_l("移出名册"))
 
 
 class OpenResidentAccount(Form):
-    """An account for a resident on the roll."""
+    """Form for creating an account for a resident on the roll."""
 
     login = StringField(_l("账号（居民自己记得住的）"), [required(), at_most(80)])
     password = PasswordField(
@@ -114,7 +114,7 @@ class OpenResidentAccount(Form):
 
 
 class ResetPassword(Form):
-    """A new password for the person at the counter."""
+    """Form for resetting the password of a person at the service counter."""
 
     password = PasswordField(
         _l("重设的密码（至少 12 个字）"),
@@ -125,13 +125,13 @@ class ResetPassword(Form):
 
 
 class ResetAccount(ResetPassword):
-    """The same, by account."""
+    """Form for resetting a password by login."""
 
     login = StringField(_l("谁的账号"), [required(), at_most(80)])
 
 
 class GiveRole(Form):
-    """A role for a term, for somebody with an account, on a roll, or new."""
+    """Form for granting a role for a term to an existing or new person."""
 
     OPEN_ENDED = ("until_on",)
 
@@ -145,7 +145,7 @@ class GiveRole(Form):
 
 
 class EndRole(Form):
-    """From which day a term no longer runs."""
+    """Form for ending a role from a given date."""
 
     holding = SelectField(_l("哪一条任职"), coerce=int, choices=[])
     on = DateField(_l("从哪天起不再任职"), [required()])
@@ -153,14 +153,14 @@ class EndRole(Form):
 
 
 class CloseAccount(Form):
-    """Whose account is closed."""
+    """Form for choosing the account to close."""
 
     login = StringField(_l("账号或证件号码"), [required(), at_most(80)])
     submit = SubmitField(_l("下一步：核对"))
 
 
 class AddAccount(Form):
-    """An account for a new person."""
+    """Form for creating a new person with an account."""
 
     name = StringField(_l("姓名"), [required(), at_most(40)])
     login = StringField(_l("账号"), [required(), at_most(80)])

@@ -1,4 +1,4 @@
-"""What the people package answers to higher ones."""
+"""Hook implementations of the people package."""
 
 from __future__ import annotations
 

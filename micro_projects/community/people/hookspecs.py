@@ -18,7 +18,7 @@ from micro_projects.web.i18n.messages import Sentence
 
 
 class Outgoing(NamedTuple):
-    """A code in force and its plain text, which whoever conveys it keeps sealed until it is sent."""
+    """An activation and its plaintext code, which the sender must store encrypted until it is sent."""
 
     activation: Activation
     code: str
@@ -76,7 +76,7 @@ def extend_sign_in_query(person_id: Any, /) -> Select[*tuple[Any, ...]]:
 
 @Event
 def check_anonymous_activity(person_id: int, /) -> bool:
-    """Return whether a person did something that the journal does not attribute; if so, they cannot be merged."""
+    """Return whether a person did something that the audit trail does not attribute; if so, they cannot be merged."""
 
 
 @Event

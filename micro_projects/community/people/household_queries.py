@@ -1,4 +1,4 @@
-"""Who lives with whom, by the roll."""
+"""Queries for household members, according to the roll."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.extensions import db
 
 
 def select_households(people: Select[int] | Collection[int]) -> Select[int]:
-    """Who lives with one of them."""
+    """Select the ids of everyone who shares a household with one of `people`."""
     mine, theirs = get_alias(RollEntry, "mine"), get_alias(RollEntry, "theirs")
     return (
         select(theirs.person_id)
@@ -23,7 +23,7 @@ def select_households(people: Select[int] | Collection[int]) -> Select[int]:
 
 
 def with_households(people: Collection[int]) -> set[int]:
-    """They, and who lives with one of them: one statement."""
+    """Return the given person ids plus those of their household members, in one query."""
     return {*people, *db.session.scalars(*_select_with_households(list(people)))} if people else set()
 
 

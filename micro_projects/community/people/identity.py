@@ -1,4 +1,4 @@
-"""One human is one person: who is known already, by their identity number, else by telephone and name."""
+"""Match incoming people to existing ones, by ID number or else by phone and name, to avoid duplicates."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ AT_ONCE = 500
 
 
 class Said(Protocol):
-    """What is said of somebody; empty where it is not known."""
+    """A person's identifying details; unknown ones are empty."""
 
     @property
     def name(self) -> str: ...
@@ -34,7 +34,7 @@ class Said(Protocol):
 
 
 class Newcomer(NamedTuple):
-    """Somebody as a form or a file names them."""
+    """A person's details as given in a form or file."""
 
     name: str
     national_id: str = ""
@@ -42,9 +42,10 @@ class Newcomer(NamedTuple):
 
 
 def match_people(said: Sequence[Said]) -> list[int | None]:
-    """The person each of them is, in order; None for who is new. Three statements for each 500.
+    """Return the existing person id for each entry, in order, or None if new. Three queries per 500.
 
-    Two numbers are two people, whatever else is alike: without a number, telephone and name must both fit one person.
+    Different ID numbers are always different people. Without a matching number, phone and name must match exactly
+    one person.
     """
     by_number = queries.known([one.national_id for one in said if one.national_id])
     found = by_phone([None if one.national_id in by_number else one for one in said])
@@ -52,7 +53,10 @@ def match_people(said: Sequence[Said]) -> list[int | None]:
 
 
 def by_phone(said: Sequence[Said | None]) -> list[int | None]:
-    """The same of those whose number, if they bring one, is nobody's yet."""
+    """Return the person id matching each entry's phone and name, in order, or None.
+
+    For entries without a known ID number.
+    """
     found: list[int | None] = [None] * len(said)
     left = [(at, one) for at, one in enumerate(said) if one and one.phone and one.name]
     for start in range(0, len(left), AT_ONCE):
@@ -70,7 +74,7 @@ def _by_phone(said: Sequence[Said]) -> list[int | None]:
     query = select(PersonSecret.blind_index, PersonSecret.person_id, numbered).where(
         PersonSecret.kind == "phone", PersonSecret.blind_index.in_(set().union(*forms))
     )
-    if all(one.national_id for one in said):  # thousands on a roll may have the office's telephone
+    if all(one.national_id for one in said):  # thousands of residents may share the community office's number
         query = query.where(~numbered)
     rows = db.session.execute(query).all()
     if not rows:
@@ -94,13 +98,13 @@ def _by_phone(said: Sequence[Said]) -> list[int | None]:
 
 
 def phone_forms(phone: str) -> set[str]:
-    """A telephone as it may have been written down: as typed, without spaces, as tables keep it, digits alone."""
+    """Return the spellings under which a phone number may be stored: as typed, compact, normalised and digits only."""
     plain = compact(phone)
     return {phone, plain, telephone(plain), "".join(filter(str.isdigit, plain))} - {""}
 
 
 def person_for(by: Actor, said: Said, now: datetime, *, in_full: bool = False) -> int:
-    """The person they are; somebody new is made. Who takes a public office is named `in_full` from then on."""
+    """Return the id of the matching person, creating one if needed. `in_full` unmasks their public name."""
     person_id = match_people([said])[0]
     if person_id is None:
         return actions.add_person(
@@ -114,9 +118,9 @@ def person_for(by: Actor, said: Said, now: datetime, *, in_full: bool = False) -
 
 
 def keep_number(person_id: int, national_id: str) -> None:
-    """The identity number of who was known without one. It leads into their account: the caller asks who may.
+    """Store an ID number for a person who has none.
 
-    The caller's act is journalled.
+    The number can give access to their account, so the caller must check permissions and write the audit entry.
     """
     vault, kind = queries.vault(), "national_id"
     there = select(PersonSecret.id).where(PersonSecret.person_id == person_id, PersonSecret.kind == kind)

@@ -1,4 +1,4 @@
-"""Nobody audits what they handle: one rule for audits, findings and samples of voters. Pure."""
+"""The auditor independence rule, shared by audits, findings and voter samples: nobody audits their own work."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal
 
 HANDLES = frozenset("worker officer district finance moderator contractor committee admin".split())
-"""Whoever holds one of these in the place handles what is audited there."""
+"""Operational roles, which disqualify their holder from auditing that area."""
 NOT_INDEPENDENT = Refusal(
     "not_independent",
     N_("您在这个地方还担任经手的角色，不能审计它。"),
@@ -18,17 +18,19 @@ NOT_INDEPENDENT = Refusal(
 
 
 def independent(path: str, holdings: Iterable[tuple[str, str]]) -> bool:
-    """Whether who holds these (role, path of the place) may audit `path`: not what they handle, there or below."""
+    """Return whether someone with these (role, area path) holdings has no operational role in, above or below
+    `path`.
+    """
     return not any(role in HANDLES and overlap(path, where) for role, where in holdings)
 
 
 def overlap(one: str, other: str) -> bool:
-    """Whether of two places one is the other, or lies in it."""
+    """Return whether two area paths are equal or one contains the other."""
     return one.startswith(other) or other.startswith(one)
 
 
 def audits(by: Actor | None, path: str) -> bool:
-    """Whether somebody is an auditor of a place, and does not handle it."""
+    """Return whether `by` is an independent auditor of the area at `path`."""
     if by is None or not by.holds(frozenset({"auditor"}), path):
         return False
     return independent(path, [(h.role, h.path) for h in by.bound_by])

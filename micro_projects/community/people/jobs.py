@@ -1,4 +1,4 @@
-"""What the clock does for people: who came by a file is soon found half typed; requests nobody decides lapse."""
+"""Scheduled jobs for people: build roll search indexes, expire undecided requests and erase old personal data."""
 
 from __future__ import annotations
 
@@ -22,25 +22,28 @@ from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.web.formatting import ZONE
 
 AT_ONCE = 150
-"""So many in one act: others wait for it no longer than for any."""
+"""Rows per transaction, to keep the write lock short."""
 _WITHOUT = RollEntry.has_clues.is_(None) & RollEntry.removed_at.is_(None)
 
 
 def without_clues(now: datetime) -> Iterator[Due]:
-    """The next entries that can be found by their whole numbers only."""
+    """Yield a due item if any roll entry still lacks its partial-search blind indexes."""
     first = db.session.scalar(select(RollEntry.id).where(_WITHOUT).order_by(RollEntry.id).limit(1))
     if first is not None:
         yield Due(f"{first}:{now.isoformat()}", now)
 
 
 def read_ahead(due: Due) -> clues.Prepared:
-    """Open and hash before the act begins."""
+    """Decrypt the next batch of roll entries and compute their blind indexes, before the write lock is taken."""
     query = select(RollEntry).where(_WITHOUT).order_by(RollEntry.id).limit(AT_ONCE)
     return clues.prepare(db.session.scalars(query).all())
 
 
 def keep_clues(due: Due, now: datetime, ready: clues.Prepared) -> None:
-    """Write them, unless somebody was mended meanwhile: then at the next tick."""
+    """Store the prepared blind indexes.
+
+    Raises `Refused`, to retry on the next pass, if an entry changed meanwhile.
+    """
     seen.require_same(ready.seen)
     clues.put(ready)
 
@@ -49,7 +52,7 @@ _UNDECIDED = PersonRequest.decided_at.is_(None)
 
 
 def old_requests(now: datetime) -> Iterator[Due]:
-    """Requests that nobody decided for so long that what was typed should not be kept."""
+    """Yield a due item for each request left undecided for `LAPSES`, after which its data must not be retained."""
     query = select(PersonRequest.id, PersonRequest.asked_at).where(
         _UNDECIDED, PersonRequest.asked_at <= now - LAPSES
     )
@@ -58,12 +61,12 @@ def old_requests(now: datetime) -> Iterator[Due]:
 
 
 def lapse_request(due: Due, now: datetime) -> None:
-    """One of them."""
+    """Expire the undecided request named by `due`."""
     lapse(CLOCK_ACTOR, db.session.get_one(PersonRequest, int(due.key)), now)
 
 
 def forgotten(now: datetime) -> Iterator[Due]:
-    """People whose secrets nobody needs any more."""
+    """Yield a due item for each person whose personal data has passed its retention period."""
     left = now - data_rules.KEPT
     day = left.astimezone(ZONE).date()
     for person_id, since in db.session.execute(data_queries.select_forgotten(left, day).limit(AT_ONCE)):
@@ -74,7 +77,7 @@ def forgotten(now: datetime) -> Iterator[Due]:
 
 
 def forget(due: Due, now: datetime) -> None:
-    """One of them."""
+    """Erase the personal data of the person named by `due`, after rechecking that its retention period is over."""
     left = now - data_rules.KEPT
     day, this = left.astimezone(ZONE).date(), PersonKey.person_id == int(due.key)
     require_due(

@@ -1,4 +1,4 @@
-"""Somebody who was registered twice becomes one person again, where nothing that was done is lost sight of."""
+"""Find and merge duplicate people without losing track of anything they did."""
 
 from __future__ import annotations
 
@@ -27,23 +27,25 @@ REASON = N_("重复登记，已合并")
 
 
 class Frozen(NamedTuple):
-    """Somebody's place on the frozen roll of a round under way."""
+    """A person's entry on the frozen roll of an unfinished round."""
 
     entry_id: int
     voter_id: int
-    """Under which entry it votes."""
+    """The roll entry that it votes under."""
     shared: bool
-    """With others of a household."""
+    """Whether it shares a ballot with other household members."""
     voted: bool
 
     @property
     def idle(self) -> bool:
-        """Whether it can go without anybody losing a ballot."""
+        """Return whether the entry can be dropped without anyone losing a ballot."""
         return not (self.shared or self.voted)
 
 
 def doubles() -> Iterator[tuple[int, ...]]:
-    """The persons who are one human: of one identity number, or of one telephone and name without two numbers."""
+    """Yield groups of duplicate person ids: the same ID number, or the same phone and name without conflicting
+    numbers.
+    """
     by_number = _sharing("national_id")
     yield from by_number
     numbers = dict(
@@ -65,7 +67,7 @@ def doubles() -> Iterator[tuple[int, ...]]:
 
 
 def _sharing(kind: str) -> list[tuple[int, ...]]:
-    """Persons with the same value of a field."""
+    """Return the groups of person ids that share a value of the personal field `kind`."""
     query = _of_several(kind, PersonSecret.blind_index, PersonSecret.person_id)
     groups: defaultdict[bytes | None, list[int]] = defaultdict(list)
     for index, person_id in db.session.execute(query.order_by(PersonSecret.person_id)):
@@ -74,7 +76,7 @@ def _sharing(kind: str) -> list[tuple[int, ...]]:
 
 
 def _of_several(kind: str, *columns: Any) -> Select[Any]:
-    """The secrets of that kind whose value several persons have."""
+    """Select `columns` from the `PersonSecret` rows of `kind` whose value several people share."""
     several = (
         select(PersonSecret.blind_index)
         .where(PersonSecret.kind == kind)
@@ -85,7 +87,9 @@ def _of_several(kind: str, *columns: Any) -> Select[Any]:
 
 
 def has_acted(person_id: int) -> bool:
-    """Whether anything was done by or for them beside their account and the roll: it must stay theirs to see."""
+    """Return whether anything beyond account, roll and inbox changes was done by or for a person, which prevents
+    merging them away.
+    """
     query = select(JournalEntry.id).where(
         or_(JournalEntry.person_id == person_id, JournalEntry.on_behalf_of == person_id),
         ~JournalEntry.act.startswith("people."),
@@ -96,17 +100,18 @@ def has_acted(person_id: int) -> bool:
 
 
 def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
-    """`double` is `kept`: the place on the roll and what is known go over, the account closes. By the operator.
+    """Merge `double` into `kept`: move the roll entry and personal data, and close the account. For the CLI.
 
-    Refused when the double holds a role or took part in anything: whoever proposed under one name and votes on it
-    under another would no longer be seen to. Gives the rounds under way on whose frozen roll both keep a vote.
+    Returns the codes of unfinished rounds in which both still have a vote. Raises `Refused` if `double` holds a
+    role or took part in anything, since merging could hide a conflict of interest.
     """
     require(kept.id != double.id, rules.SAME_PERSON)
     require(_may_go(double.id, now), rules.DOUBLE_HAS_ACTED)
     own, theirs = _frozen_on(kept.id), _frozen_on(double.id)
     twice = [code for code in theirs if code in own and own[code].voter_id != theirs[code].voter_id]
     if any(theirs[code].voted and not theirs[code].shared and own[code].idle for code in twice):
-        require(not _may_go(kept.id, now), rules.DOUBLE_HAS_ACTED)  # the other way round one vote is left
+        # merging the other way round would leave just one vote
+        require(not _may_go(kept.id, now), rules.DOUBLE_HAS_ACTED)
     _keep_vote(kept.id, double.id, {one.entry_id for code, one in theirs.items() if code not in own}, now)
     _enrol(kept.id, double.id, now)
     twice = _end_second_vote(theirs, twice)
@@ -131,7 +136,9 @@ def _frozen_on(person_id: int) -> dict[str, Frozen]:
 
 
 def _end_second_vote(theirs: Mapping[str, Frozen], twice: list[str]) -> list[str]:
-    """The double's entry takes no more ballots, unless it has one or is needed: the rounds where it still does."""
+    """Block the duplicate's roll entries from voting unless they voted or are needed; return the rounds where two
+    votes remain.
+    """
     needed = {one.entry_id for code, one in theirs.items() if code not in twice or not one.idle}
     for entry_id in {one.entry_id for one in theirs.values()} - needed:
         db.session.get_one(RollEntry, entry_id).removed_reason = rules.VOTE_JOINED
@@ -139,14 +146,14 @@ def _end_second_vote(theirs: Mapping[str, Frozen], twice: list[str]) -> list[str
 
 
 def _keep_vote(kept: int, double: int, entry_ids: set[int], now: datetime) -> None:
-    """A frozen roll never changes: where only the double is on it, that very entry becomes the other's."""
+    """Reassign to `kept` the frozen roll entries that only the duplicate has, since a frozen roll cannot change."""
     for entry_id in entry_ids:
         entry = db.session.get_one(RollEntry, entry_id)
         if entry.removed_at is None and queries.entry_of(kept) is not None:
             entry.removed_at, entry.removed_reason = now, REASON
         entry.person_id, entry.has_clues = kept, None
         clues.forget([entry.id])
-        # the double keeps an entry that ended: from then it is counted when their name is forgotten
+        # Leave the duplicate a removed entry, which starts the retention period for their name.
         if queries.entry_of(double) is None:
             left = actions.enrol(entry.place_id, None, double, "", now)
             left.removed_at, left.removed_reason = now, REASON
@@ -172,7 +179,9 @@ def _enrol(kept: int, double: int, now: datetime) -> None:
 
 
 def _hand_over(kept: int, double: int) -> None:
-    """What is known of the double and not of the other, sealed for that one; the double keeps the name alone."""
+    """Re-encrypt for `kept` the duplicate's fields that it lacks, and delete the duplicate's ID number and
+    contacts.
+    """
     vault = queries.vault()
     key, old = require_found(queries.key_of(kept), rules.NO_PERSON), queries.key_of(double)
     there = set(db.session.scalars(select(PersonSecret.kind).where(PersonSecret.person_id == kept)))

@@ -1,4 +1,4 @@
-"""People, their secrets (encrypted), accounts, roles with terms, the roll of a community."""
+"""People, their encrypted personal data, accounts, roles and roll entries."""
 
 import secrets
 from datetime import date, datetime
@@ -11,19 +11,19 @@ from micro_projects.extensions import Base
 
 
 class Person(Base):
-    """Somebody known to the system. `public_name` is what others read: 张**, or in full where the role asks it."""
+    """A person. `public_name` is masked (张**) unless a public role requires the full name."""
 
     __tablename__ = "person"
 
     id: Mapped[int] = mapped_column(primary_key=True)
     token: Mapped[str] = mapped_column(unique=True)
-    """For addresses; random."""
+    """Random identifier for URLs."""
     public_name: Mapped[str]
     created_at: Mapped[datetime]
 
 
 class PersonKey(Base):
-    """The data key of one person, wrapped by the master outside the database; erasing a person destroys it."""
+    """A person's data key, wrapped by the master key outside the database. Erasing the person destroys it."""
 
     __tablename__ = "person_key"
 
@@ -34,11 +34,14 @@ class PersonKey(Base):
 
 
 FORMER_PHONE = "former_phone_"
-"""How the kind begins of a telephone that was replaced by hand: its index alone, so that no file brings it back."""
+"""Kind prefix for a manually replaced phone number.
+
+Only its blind index is stored, so that imports do not restore it.
+"""
 
 
 class PersonSecret(Base):
-    """One secret field: AES-GCM under the person's key; `blind_index` is an HMAC for look-up only."""
+    """One personal field, encrypted with AES-GCM under the person's key; `blind_index` is an HMAC for lookups."""
 
     __tablename__ = "person_secret"
     __table_args__ = (
@@ -49,15 +52,16 @@ class PersonSecret(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     kind: Mapped[str]
-    """``name``, ``phone``, ``address``, ``national_id`` (the whole as index only; sealed is what
-    `roll.clue_rules.part_of` leaves of it); of strangers ``contact``, ``follow_code``, ``objector``; of two-step
-    sign-in ``two_step`` and what begins so."""
+    """``name``, ``phone``, ``address`` or ``national_id`` (indexed in full, but encrypted only in part, see
+    `roll.clue_rules.part_of`). People without accounts may have ``contact``, ``follow_code`` or ``objector``.
+    Two-step verification uses kinds starting with ``two_step``.
+    """
     ciphertext: Mapped[bytes | None]
     blind_index: Mapped[bytes | None]
 
 
 class Account(Base):
-    """How a person signs in."""
+    """A person's sign-in credentials."""
 
     __tablename__ = "account"
 
@@ -65,25 +69,27 @@ class Account(Base):
     login: Mapped[str] = mapped_column(unique=True)
     password_hash: Mapped[str]
     epoch: Mapped[int] = mapped_column(default=lambda: secrets.randbits(30))
-    """Raised when the password changes: every older sign-in ends. It begins at random, since after a restore
-    the numbers of those who came since the back-up are given to others."""
+    """Session version, incremented to invalidate all sessions.
+
+    It starts at random because a restored database reuses person ids.
+    """
     closed_at: Mapped[datetime | None]
 
 
 class SignInAttempt(Base):
-    """Counted per account and address; no lock-out, only a wait."""
+    """A rate-limited attempt, such as a failed sign-in. Too many cause a delay, never a lockout."""
 
     __tablename__ = "sign_in_attempt"
     __table_args__ = (Index("ix_sign_in_attempt_key_at", "key", "at"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     key: Mapped[bytes]
-    """HMAC of the login, or of the address."""
+    """HMAC of what is limited, such as the login and IP address."""
     at: Mapped[datetime] = mapped_column(index=True)
 
 
 class RoleHolding(Base):
-    """A role held in a place for a term: from `from_on`, through the day before `until_on`."""
+    """A role held in an area from `from_on` until `until_on` (exclusive)."""
 
     __tablename__ = "role_holding"
     __table_args__ = (
@@ -106,7 +112,7 @@ class RoleHolding(Base):
 
 
 class RollEntry(Base):
-    """A resident on a community's roll. A person stands on one roll only while not removed."""
+    """A resident's entry on a community's roll. A person has at most one that is not removed."""
 
     __tablename__ = "roll_entry"
     __table_args__ = (
@@ -139,18 +145,21 @@ class RollEntry(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
-    """Random; the voter everywhere is this entry, never the account."""
+    """Random public identifier. Voting always identifies the roll entry, never the account."""
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     """The community."""
     grid_id: Mapped[int | None] = mapped_column(ForeignKey("place.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     household: Mapped[str]
     age_band: Mapped[str | None]
-    """A key of `roll.rules.AGE_BANDS` on the day it was put on the roll; None: not known."""
+    """A key of `roll.rules.AGE_BANDS` as of enrolment; None if unknown."""
     sex: Mapped[str | None]
-    """``female``, ``male``; None: not known. Only for draws with quotas, as the age band; never shown of one person."""
+    """``female``, ``male`` or None.
+
+    Like the age band, used only for quota draws and never shown for an individual.
+    """
     has_clues: Mapped[bool | None]
-    """Whether they can be found half typed (`roll_clue`); None: not yet, the clock sees to it."""
+    """Whether the partial-search blind indexes (`roll_clue`) exist; None until the scheduler builds them."""
     added_at: Mapped[datetime]
     removed_at: Mapped[datetime | None]
     removed_reason: Mapped[str | None]

@@ -1,4 +1,4 @@
-"""Who holds which office, and whose hands an account was in."""
+"""Queries on role terms, and on passwords set by other people."""
 
 from __future__ import annotations
 
@@ -20,7 +20,9 @@ from micro_projects.web.formatting import ZONE
 
 
 def password_set_by_others(person_id: int, since: datetime) -> datetime | None:
-    """When somebody else last made a person's account or set its password, if that was after `since`."""
+    """Return the latest time after `since` that someone else created the person's account or set its password, or
+    None.
+    """
     return db.session.scalar(*_select_password_set_by_others(person_id, since))
 
 
@@ -34,7 +36,7 @@ def _select_password_set_by_others(person_id: int, since: datetime) -> Select[da
 
 
 def password_typed_by_other(person_id: int) -> JournalEntry | None:
-    """The act by which a worker or an administrator typed the password that somebody has still, if it is so."""
+    """Return the audit entry in which staff typed the person's current password, or None if they did not."""
     given = select(JournalEntry).where(
         JournalEntry.on_behalf_of == person_id, JournalEntry.act.in_(SET_BY_OTHERS)
     )
@@ -51,7 +53,7 @@ def password_typed_by_other(person_id: int) -> JournalEntry | None:
 
 
 def held_beside(holding: RoleHolding, on: date) -> bool:
-    """Whether another term of the same role in the same place runs on a day."""
+    """Return whether another term of the same role in the same area is in force on the date `on`."""
     query = select(RoleHolding.id).where(
         RoleHolding.role == holding.role,
         RoleHolding.place_id == holding.place_id,
@@ -62,7 +64,9 @@ def held_beside(holding: RoleHolding, on: date) -> bool:
 
 
 def first_day_alone(holding: RoleHolding, since: date, before: date) -> date | None:
-    """The first day, from one and before another, on which no other term of the same role in the same place runs."""
+    """Return the first day from `since` and before `before` without another holder of the same role and area, or
+    None.
+    """
     query = select(RoleHolding.until_on).where(
         RoleHolding.role == holding.role,
         RoleHolding.place_id == holding.place_id,
@@ -73,7 +77,7 @@ def first_day_alone(holding: RoleHolding, since: date, before: date) -> date | N
 
 
 def administrators_terms() -> list[tuple[date, date | None]]:
-    """From when and until when anybody administers the whole district."""
+    """Return the (start, end) dates of all district administrator terms."""
     query = (
         select(RoleHolding.from_on, RoleHolding.until_on)
         .join(Place, Place.id == RoleHolding.place_id)
@@ -83,7 +87,7 @@ def administrators_terms() -> list[tuple[date, date | None]]:
 
 
 def is_dismissed_founder(holding: RoleHolding) -> bool:
-    """Whether an administrator's term began on the district's first day, and an administrator has cut it short."""
+    """Return whether an administrator's term began on the day of initial setup and an administrator ended it."""
     founded = db.session.scalar(select(func.min(JournalEntry.at)))
     if holding.until_on is None or founded is None or holding.from_on != founded.astimezone(ZONE).date():
         return False
@@ -99,7 +103,7 @@ def is_dismissed_founder(holding: RoleHolding) -> bool:
 
 
 class Office(NamedTuple):
-    """A role as it is disclosed: whose, which, the place's code, its term."""
+    """A role as disclosed: the holder's public name, the role, the area's code and the term."""
 
     name: str
     role: str
@@ -109,12 +113,12 @@ class Office(NamedTuple):
 
 
 def offices(paths: Sequence[str], now: datetime) -> Sequence[Office]:
-    """Who holds which role in the places of these paths, now: the widest place first, then as appointed."""
+    """Return the current roles in the areas with these paths, ordered by area (top first), role and appointment."""
     return _offices(Place.path.in_(paths), now)
 
 
 def offices_of(person_id: int, now: datetime) -> Sequence[Office]:
-    """Which roles somebody holds now, wherever that is."""
+    """Return a person's current roles in all areas."""
     return _offices(Person.id == person_id, now)
 
 

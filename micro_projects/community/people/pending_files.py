@@ -1,4 +1,4 @@
-"""Files that wait for a confirmation: kept encrypted in the data folder for an hour, or while they are taken over."""
+"""Uploads that await confirmation, stored encrypted in the data directory for an hour or until their import ends."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _TOKEN = re.compile(r"[A-Za-z0-9_-]{24}")
 
 
 def keep(data: str, purpose: str) -> str:
-    """Keep a file for a purpose; the token it is taken back by."""
+    """Store `data` encrypted and bound to `purpose`, and return the token that retrieves it."""
     folder = _folder()
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     sweep()
@@ -39,7 +39,7 @@ def keep(data: str, purpose: str) -> str:
 
 
 def load_pending_file(token: str, purpose: str) -> str:
-    """The file of a token; refused when it is gone or was kept for something else."""
+    """Return a pending file's content. Raises `Refused` if it is gone or was stored for another purpose."""
     from cryptography.exceptions import InvalidTag
 
     path = _folder() / token
@@ -54,7 +54,9 @@ def load_pending_file(token: str, purpose: str) -> str:
 
 
 def read_upload(field: FileField, purpose: str) -> tuple[bytes, str]:
-    """The file just chosen, rows pasted instead, or what was brought before; kept until it is used, with its token."""
+    """Return the content and pending token of the uploaded file, else the pasted rows, else the earlier upload in
+    the form's token.
+    """
     token, pasted = request.form.get("token", ""), request.form.get("pasted", "")
     if token and not field.data and not pasted:
         return load_pending_file(token, purpose).encode("latin-1"), token
@@ -63,13 +65,13 @@ def read_upload(field: FileField, purpose: str) -> tuple[bytes, str]:
 
 
 def drop(token: str) -> None:
-    """Take a file away once it is used."""
+    """Delete a pending file, if it exists."""
     if _TOKEN.fullmatch(token):
         (_folder() / token).unlink(missing_ok=True)
 
 
 def sweep() -> None:
-    """Take away what is older than an hour, but no roll that is under way; another process may be at it too."""
+    """Delete pending files older than an hour, except those of running roll imports. Safe to run concurrently."""
     under_way = select(RollImport.file).where(RollImport.ended_at.is_(None))
     for path in _folder().glob("*"):
         with suppress(FileNotFoundError):

@@ -1,4 +1,4 @@
-"""Reading people: who acts, who holds what, who stands on the roll."""
+"""Queries for actors, accounts, roles and roll entries."""
 
 from __future__ import annotations
 
@@ -56,14 +56,16 @@ __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"
 
 
 def actor(person_id: int, now: datetime) -> Actor | None:
-    """A person with roles in force and roll entries: one statement."""
+    """Load a person as an `Actor` with current roles and roll entries, in one query; None if there is no such
+    person.
+    """
     return _actor_of(person_id, db.session.execute(*_actor(person_id, now)).all())
 
 
 def signed_in(person_id: int, epoch: int, now: datetime, *, alone: bool = False) -> Actor | None:
-    """The same, if their account is open and sign-ins of `epoch` still hold: what every request begins with.
+    """Load the `Actor` for a session, or return None if the account is closed or `epoch` is outdated.
 
-    `alone`: no page is read afterwards, so no transaction is begun for it.
+    With `alone`, the query runs outside a transaction, for requests that only write afterwards.
     """
     asked = _actor(person_id, now)
     rows = read_alone(*asked) if alone else db.session.connection().execute(*asked).all()
@@ -112,19 +114,19 @@ def _select_actor(person_id: int, today: date) -> CompoundSelect[Any]:
 
 
 def in_force(today: Day):  # type: ignore[no-untyped-def]
-    """The condition that a holding's term runs."""
+    """Return the SQL condition that a role's term includes `today`."""
     return and_(
         RoleHolding.from_on <= today, or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > today)
     )
 
 
 def _kept_as(login: str) -> set[str]:
-    """Names of the first release were kept as they were typed."""
+    """Return the forms in which a login may be stored; the first release normalised it less."""
     return {typed_login(login), login.strip().lower()}
 
 
 def account(login: str) -> Account | None:
-    """The open account of that name."""
+    """Return the open account with this login, or None."""
     return db.session.scalars(*_open_account(_kept_as(login))).first()
 
 
@@ -134,17 +136,17 @@ def _open_account(logins: Collection[str]) -> Select[Account]:
 
 
 def login_taken(login: str) -> bool:
-    """Whether an account of that name is or was there."""
+    """Return whether any account, open or closed, has this login."""
     return db.session.scalar(select(Account.person_id).where(Account.login.in_(_kept_as(login)))) is not None
 
 
 def taken(logins: Sequence[str]) -> frozenset[str]:
-    """Which of these account names are or were used."""
+    """Return those of the logins that an account, open or closed, already has."""
     return frozenset(db.session.scalars(select(Account.login).where(Account.login.in_(logins))))
 
 
 def attempts(keys: Sequence[bytes], since: datetime) -> list[datetime]:
-    """Failed sign-ins under any of `keys` (account or address)."""
+    """Return the times of the attempts recorded after `since` under any of the rate-limit `keys`."""
     return list(db.session.scalars(*_attempts(keys, since)))
 
 
@@ -155,7 +157,7 @@ def _attempts(keys: Sequence[bytes], since: datetime) -> Select[datetime]:
 
 @unpacks_until("until_on")
 class Holder(NamedTuple):
-    """One line of a list of role holders."""
+    """A role holding with its holder's public name and its area's name."""
 
     id: int
     person_id: int
@@ -165,11 +167,11 @@ class Holder(NamedTuple):
     from_on: date
     until_on: date | None
     path: str = ""
-    """Of that place, where it was asked for."""
+    """The area's path; filled in only by some queries."""
 
 
 def holders(path: str, now: datetime, roles: Sequence[str] = ()) -> Sequence[Holder]:
-    """Who holds roles in the place of `path` or above it, now."""
+    """Return the current holders of `roles` (default all) in the area at `path` or above it."""
     asked = _holders(now.astimezone(ZONE).date(), list_ancestor_paths(path), list(roles), every=not roles)
     return [Holder(*row) for row in db.session.execute(*asked)]
 
@@ -197,13 +199,13 @@ def _holders(
 
 
 def list_ancestor_paths(path: str) -> list[str]:
-    """The paths of a place and of all above it, top first."""
+    """Return the paths of an area and all areas above it, top first."""
     parts = path.rstrip("/").split("/")
     return ["/".join(parts[: n + 1]) + "/" for n in range(len(parts))]
 
 
 def roll_size(place_id: int) -> int:
-    """How many residents stand on a community's roll now."""
+    """Return the number of residents currently on a community's roll."""
     return db.session.scalar(*_select_roll_size(place_id)) or 0
 
 
@@ -213,7 +215,7 @@ def _select_roll_size(place_id: int) -> Select[int]:
 
 
 def roll(place_id: int) -> Sequence[RollEntry]:
-    """The entries in force of a community's roll."""
+    """Return a community's current roll entries, in id order."""
     query = select(RollEntry).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     return db.session.scalars(query.order_by(RollEntry.id)).all()
 
@@ -221,7 +223,7 @@ def roll(place_id: int) -> Sequence[RollEntry]:
 def roll_page(
     place_id: int, after: int, limit: int, household: str = ""
 ) -> Sequence[tuple[RollEntry, str, str]]:
-    """Entries (of one household, when given) with public and grid's name, for the worker's list."""
+    """Return a page of (entry, public name, grid name) with ids above `after`, optionally for one household."""
     query = (
         select(RollEntry, Person.public_name, Place.name)
         .join(Person, Person.id == RollEntry.person_id)
@@ -234,24 +236,24 @@ def roll_page(
 
 
 def entry_of(person_id: int) -> RollEntry | None:
-    """The roll entry in force of a person."""
+    """Return a person's current roll entry, or None."""
     return db.session.scalar(
         select(RollEntry).where(RollEntry.person_id == person_id, RollEntry.removed_at.is_(None))
     )
 
 
 def by_token(token: str) -> Person:
-    """The person of an address; refused (404) when there is none."""
+    """Return the person with this URL token. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(select(Person).where(Person.token == token)), NO_PERSON)
 
 
 def persons(person_ids: Sequence[int]) -> Sequence[Person]:
-    """These people, first known first."""
+    """Return the people with these ids, in id order."""
     return db.session.scalars(select(Person).where(Person.id.in_(person_ids)).order_by(Person.id)).all()
 
 
 def names(person_ids: Sequence[int]) -> dict[int, str]:
-    """Public names by id, one statement."""
+    """Return public names by person id, in one query."""
     if not person_ids:
         return {}
     return {row[0]: row[1] for row in db.session.execute(*_select_names(list(set(person_ids))))}
@@ -263,7 +265,7 @@ def _select_names(person_ids: Sequence[int]) -> Select[int, str]:
 
 
 def holdings(person_id: int, now: datetime) -> Sequence[Holder]:
-    """A person's own roles in force."""
+    """Return a person's current roles."""
     today = now.astimezone(ZONE).date()
     query = (
         select(
@@ -284,24 +286,24 @@ def holdings(person_id: int, now: datetime) -> Sequence[Holder]:
 
 
 def holding(holding_id: int) -> RoleHolding:
-    """One term; refused (404) when there is none."""
+    """Return the role holding with this id. Raises `Refused` (404) if there is none."""
     return require_found(db.session.get(RoleHolding, holding_id), NO_HOLDING)
 
 
 @unpacks_until("login")
 class Listed(NamedTuple):
-    """A roll entry in force with what its page shows."""
+    """A current roll entry with its public name, grid name and login."""
 
     entry: RollEntry
     name: str
     grid: str | None
     login: str | None
     token: str = ""
-    """The person's."""
+    """The person's URL token."""
 
 
 def listed(code: str, place_id: int) -> Listed:
-    """An entry in force of a community's roll; refused (404) when there is none."""
+    """Return a community's current roll entry by code. Raises `Refused` (404) if there is none."""
     row = db.session.execute(*_select_listed(code, place_id)).first()
     return Listed(*require_found(row, NO_ENTRY))
 
@@ -318,7 +320,7 @@ def _select_listed(code: str, place_id: int) -> Select[RollEntry, str, str, str,
 
 
 class MyEntry(NamedTuple):
-    """Where a person stands on a roll."""
+    """A roll entry as shown to its resident."""
 
     community: str
     community_code: str
@@ -328,7 +330,7 @@ class MyEntry(NamedTuple):
 
 
 def my_entry(person_id: int) -> MyEntry | None:
-    """A person's own entry in force."""
+    """Return the community, grid and household of a person's current roll entry, or None."""
     return MyEntry(*row) if (row := db.session.execute(*_select_my_entry(person_id)).first()) else None
 
 
@@ -344,7 +346,7 @@ def _select_my_entry(person_id: int) -> Select[str, str, str, str, datetime]:
 
 
 def known(national_ids: Sequence[str]) -> dict[str, int]:
-    """The persons of these numbers, one statement for each 500."""
+    """Return person ids by national ID number, omitting unknown numbers; one query per 500."""
     by_index = {vault().index("national_id", number): number for number in national_ids}
     found_ids: dict[str, int] = {}
     wanted = list(by_index)
@@ -358,7 +360,7 @@ def known(national_ids: Sequence[str]) -> dict[str, int]:
 
 
 def rolls_of(person_ids: Sequence[int]) -> dict[int, tuple[int, str]]:
-    """The place (id and name) on whose roll each of these persons stands, one statement for each 500."""
+    """Return the (id, name) of the community whose roll each person is on, by person id; one query per 500."""
     there: dict[int, tuple[int, str]] = {}
     for start in range(0, len(person_ids), 500):
         query = (

@@ -19,7 +19,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def list_conflicts(paths: Sequence[str]) -> list[Conflict]:
-    """Past, current and future conflicts that affect these places, in one statement."""
+    """Return past, current and future role conflicts that affect the areas at `paths`, in one query."""
     above = {path[: at + 1] for path in paths for at, char in enumerate(path) if char == "/"}
     affected = select(Place.id).where(or_(in_or_below(Place.path, paths), Place.path.in_(above)))
     other = aliased(RoleHolding)
@@ -48,7 +48,7 @@ def list_conflicts(paths: Sequence[str]) -> list[Conflict]:
 
 
 def format_warnings(conflicts: Iterable[Conflict], now: datetime) -> list[str]:
-    """One sentence for each conflict that has not ended."""
+    """Return a translated warning for each conflict that has not ended."""
     today = now.astimezone(ZONE).date()
     return [
         _(WARNING, name=one.first.name, first=format_role(one.first), second=format_role(one.second))
@@ -58,5 +58,5 @@ def format_warnings(conflicts: Iterable[Conflict], now: datetime) -> list[str]:
 
 
 def format_role(assignment: Assignment) -> str:
-    """A role with the place where it is held."""
+    """Return the translated role name with its area's name."""
     return f"{_(ROLES[assignment.role])} · {assignment.place}"

@@ -16,9 +16,10 @@ from micro_projects.kernel.refusal import N_
 
 _INCOMPATIBLE = {
     "auditor": HANDLES,
-    "admin": {"finance", "officer", "district"},  # creates the accounts of those who approve and pay
-    "finance": {"worker", "officer", "district"},  # pays what they request or approve
-    "affairs": {"committee", "worker", "finance"},  # supervises them
+    # the administrator creates the approvers' and payers' accounts
+    "admin": {"finance", "officer", "district"},
+    "finance": {"worker", "officer", "district"},  # finance pays what these roles request or approve
+    "affairs": {"committee", "worker", "finance"},  # the affairs committee supervises these roles
     "contractor": (HANDLES | {"affairs"}) - {"contractor"},
 }
 PAIRS = frozenset(frozenset({role, other}) for role, others in _INCOMPATIBLE.items() for other in others)
@@ -38,7 +39,7 @@ class Assignment(NamedTuple):
 
     @property
     def end(self) -> date:
-        """The first day without the role. One that was given and ended on the same day was usable that day."""
+        """Return the first day without the role. A role granted and ended on the same day counts for that day."""
         if self.until_on == self.from_on:
             return self.from_on + timedelta(days=1)
         return self.until_on or date.max
@@ -52,21 +53,23 @@ class Conflict(NamedTuple):
 
     @property
     def from_on(self) -> date:
-        """The first day with both roles."""
+        """Return the first day on which both roles are held."""
         return max(self.first.from_on, self.second.from_on)
 
     @property
     def until_on(self) -> date | None:
-        """The day on which the first of the two roles ends, if one does."""
+        """Return the earlier of the two roles' end dates, or None if both are open-ended."""
         return min((one.until_on for one in self if one.until_on), default=None)
 
     def has_ended(self, today: date) -> bool:
-        """Whether one of the roles is no longer held."""
+        """Return whether one of the two roles has ended by `today`."""
         return self.until_on is not None and self.until_on <= today
 
 
 def find_conflicts(assignments: Iterable[Assignment]) -> list[Conflict]:
-    """Every incompatible pair, the one that lasts longest into the future first."""
+    """Return every pair of incompatible roles that one person holds in overlapping areas and terms, latest-ending
+    first.
+    """
     by_person: defaultdict[Hashable, list[Assignment]] = defaultdict(list)
     for one in assignments:
         by_person[one.person].append(one)

@@ -1,4 +1,4 @@
-"""Roles and accounts, for administrators: who holds what in a place, given and ended with terms."""
+"""Administrators' views for managing roles and accounts."""
 
 from __future__ import annotations
 
@@ -33,13 +33,13 @@ from micro_projects.web.formatting import day
 from micro_projects.web.transactions import begin_write
 
 LEAST_DIGITS = 5
-"""Any document's number has so many; an account mistyped has fewer, makes nobody new and is not kept."""
+"""Minimum digits of an ID number, so that a mistyped login does not create a new person."""
 
 
 @bp.get("/people")
 @allow("people.give_role")
 def administration() -> Any:
-    """The places one administers; a community's page leads on to its grids."""
+    """List the areas that the user administers; grids are linked from their community's page."""
     paths = [h.path for h in get_actor().holdings if h.role == "admin"]
     return render_template("community/people/administration.html", places=places.below(paths, grids=False))
 
@@ -47,7 +47,7 @@ def administration() -> Any:
 @bp.get("/people/<place>")
 @allow("people.give_role")
 def place_roles(place: str) -> Any:
-    """Who holds which role in a place, and the forms to change that."""
+    """Show an area's role holders, with the forms for granting and ending roles."""
     return _page(_mine(place))
 
 
@@ -76,7 +76,7 @@ def _page(place: Place, **forms: Any) -> str:
 
 
 def _helped(place: Place, terms: list[term_queries.RoleTerm]) -> set[str]:
-    """The tokens of those holders whom the reader may let into their account."""
+    """Return the person tokens of those role holders whose account access the current user may restore."""
     people = codes.of_tokens([one.token for one in terms])
     return {people[one] for one in codes.helped_by(get_actor(), place.path, list(people), now())}
 
@@ -84,7 +84,7 @@ def _helped(place: Place, terms: list[term_queries.RoleTerm]) -> set[str]:
 @bp.post("/people/<place>/give")
 @allow("people.give_role")
 def give_role(place: str) -> Any:
-    """A role for a term."""
+    """Process the form for granting a role."""
     found_place, form = _mine(place), GiveRole(prefix="giving")
     return handle_form(
         form,
@@ -103,7 +103,9 @@ def give_role(place: str) -> Any:
 
 
 def _who(form: GiveRole, at: datetime) -> int:
-    """The person of an account, or of an identity number; with a name, somebody new. Nobody is made twice."""
+    """Return the id of the person with the form's login or ID number, creating them if they are new and a name is
+    given.
+    """
     account = queries.account(form.login.data)
     if account is not None:
         return _named(account.person_id, form.name.data or "")
@@ -119,7 +121,7 @@ def _who(form: GiveRole, at: datetime) -> int:
 
 
 def _named(person_id: int, name: str) -> int:
-    """That person, unless quite another name was typed: one wrong digit finds a stranger."""
+    """Return `person_id`, or raise `Refused` if `name` clearly differs from theirs, as after a mistyped digit."""
     require(may_be_one_name(name, queries.secret(person_id, "name") or ""), rules.OTHER_NAME)
     return person_id
 
@@ -127,7 +129,7 @@ def _named(person_id: int, name: str) -> int:
 @bp.post("/people/<place>/end")
 @allow("people.end_role")
 def end_role(place: str) -> Any:
-    """End a term on a day."""
+    """Process the form for ending a role."""
     found_place, form = _mine(place), EndRole(prefix="ending")
     form.holding.choices = _choices(term_queries.terms_in(found_place.id, now()))
     return handle_form(
@@ -143,7 +145,7 @@ def end_role(place: str) -> Any:
 @bp.post("/people/<place>/close")
 @allow("people.close_account_for")
 def close_account(place: str) -> Any:
-    """The account of somebody who died or left: first whose it is, then it is closed."""
+    """Close the account of someone who died or left, after a page that confirms whose it is."""
     found_place, form = _mine(place), CloseAccount(prefix="closing")
 
     def page(refused: Refused | None) -> str:
@@ -176,7 +178,7 @@ def _whose(place: Place, person_id: int) -> str:
 
 
 def _known(typed: str) -> int:
-    """The person of an account, or of an identity number."""
+    """Return the id of the person with this login or ID number. Raises `Refused` (422) if there is none."""
     if (account := queries.account(typed)) is not None:
         return account.person_id
     try:
@@ -189,7 +191,10 @@ def _known(typed: str) -> int:
 @bp.post("/people/<place>/accounts")
 @allow("people.add_account")
 def add_account(place: str) -> Any:
-    """An account with a first password, for programs that make accounts. People are given a slip instead."""
+    """Create an account with an initial password.
+
+    For scripted clients; the interface issues activation slips instead.
+    """
     found_place, form = _mine(place), AddAccount(prefix="adding")
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
@@ -203,7 +208,7 @@ def add_account(place: str) -> Any:
 @bp.post("/people/<place>/password")
 @allow("people.reset_password")
 def reset_password(place: str) -> Any:
-    """A password set by somebody else, for programs that do so. People are given a slip instead."""
+    """Set an account's password by login. For scripted clients; the interface issues activation slips instead."""
     found_place, form = _mine(place), ResetAccount(prefix="resetting")
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)

@@ -1,4 +1,4 @@
-"""Roles, terms, sign-in waits: pure."""
+"""Pure rules for roles, terms, passwords and rate limits."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ ROLES = {
     "auditor": N_("审计员"),
     "admin": N_("管理员"),
 }
-"""Every role held in a place for a term. Residents hold none: they stand on the roll."""
+"""Labels of all roles. Being a resident is not a role; it comes from the roll."""
 
 WRONG_SIGN_IN = Refusal(
     "wrong_sign_in",
@@ -46,9 +46,9 @@ WEAK_PASSWORD = Refusal(
 )
 UNKNOWN_ROLE = Refusal("unknown_role", N_("没有这个角色。"), N_("请从列表里选择。"), 422)
 UNNAMED = frozenset({"supervisor", "contractor"})
-"""Roles that make no name public; whoever takes any other is named in full from then on."""
+"""Roles whose holders keep a masked public name; any other role unmasks it permanently."""
 BY_SEATS = frozenset({"council_member"})
-"""Roles that a package of its own gives and ends, with what belongs to them: a seat, its term, its vacancy."""
+"""Roles that only the council package grants and ends, together with their seats."""
 THROUGH_SEATS = Refusal(
     "through_seats",
     N_("议事会成员按席位产生和离任，不在这里登记。"),
@@ -65,7 +65,7 @@ ENDED_ALREADY = Refusal(
     "ended_already", N_("这段任期已经定在更早的日子结束。"), N_("需要延长任期的，请重新授予角色。")
 )
 SUCCEEDED = timedelta(days=365)
-"""So far ahead others must administer the district when a term is cut short; a successor's own term may end later."""
+"""How far ahead other district administrators must be in place before a term can be ended early."""
 LAST_ADMINISTRATOR = Refusal(
     "last_administrator",
     N_("到%(day)s，全区就没有管理员了，这段任期不能结束。"),
@@ -96,7 +96,7 @@ DOUBLE_HAS_ACTED = Refusal(
     N_("请把两个编号对调再试；两份都办过事的，把其中一份移出名册，保留记录。"),
 )
 VOTE_JOINED = N_("重复登记，已合并；按保留的那一份投票")
-"""Why an entry ended that takes no ballot any more, though it stands on a frozen roll."""
+"""Removal reason of a merged duplicate, which can no longer vote even though it is on a frozen roll."""
 HAS_ACCOUNT = Refusal("has_account", N_("此人已经有账号。"), N_("忘记密码的，请重设密码。"))
 NOT_THEIR_ACCOUNT = Refusal(
     "not_their_account",
@@ -120,9 +120,9 @@ NOT_YET_THEIRS = Refusal(
 LOGIN_TAKEN = Refusal("login_taken", N_("这个账号已有人使用。"), N_("请换一个账号。"), 422)
 
 THEIRS_AFTER = timedelta(days=7)
-"""So long after somebody else made an account or set its password nobody has a hand in a payment with it.
+"""How long an account cannot handle payments after someone else created it or set its password.
 
-Whoever gives out accounts could otherwise be the missing second and third person of a payment (invariant 9).
+Otherwise an administrator could act as the second and third signer of a payment (invariant 9).
 """
 SET_BY_OTHERS = (
     "people.add_account",
@@ -132,17 +132,17 @@ SET_BY_OTHERS = (
     "people.register",
     "people.renew_password",
 )
-"""Acts after which somebody else may know an account's password, or have chosen it with a slip that they printed."""
+"""Audited actions after which someone else may know the password, or may have chosen it with a slip they printed."""
 TYPED_BY_OTHERS = ("people.open_resident_account", "people.reset_password")
-"""Those of them by which a worker can type a resident's password."""
+"""Those of `SET_BY_OTHERS` in which a worker types a resident's password."""
 ATTEMPTS = 10
 FORGOTTEN = 500
-"""So many tries that count no more go with each new one: a flood's all at once would hold everybody up."""
+"""Maximum expired attempts deleted per new one, to keep the write lock short after a flood."""
 WINDOW = timedelta(minutes=15)
 
 
 def compute_wait_minutes(attempts: list[datetime], now: datetime, most: int = ATTEMPTS) -> int:
-    """Minutes to wait before the next try: 0 while fewer than `most` failed in the last `WINDOW`."""
+    """Return the minutes until the next attempt is allowed; 0 if fewer than `most` fall within the last `WINDOW`."""
     recent = sorted(a for a in attempts if a > now - WINDOW)
     if len(recent) < most:
         return 0
@@ -151,11 +151,14 @@ def compute_wait_minutes(attempts: list[datetime], now: datetime, most: int = AT
 
 
 WARNED = timedelta(days=31)
-"""So long before an office is left without a holder that is said: all December, where terms end with the year."""
+"""How far ahead to warn that a role will be vacant; covers December for terms that end with the year."""
 
 
 def first_day_unheld(terms: Collection[tuple[date | None, date | None]], today: date) -> date | None:
-    """The first day, from today and within `WARNED`, on which none of these terms runs; None is an open end."""
+    """Return the first day within `WARNED` of `today` that none of the (start, end) terms covers, or None.
+
+    A None bound is open.
+    """
     days = {today, *(until for _, until in terms if until and today < until <= today + WARNED)}
     unheld = (
         day
@@ -167,16 +170,16 @@ def first_day_unheld(terms: Collection[tuple[date | None, date | None]], today: 
 
 @dataclass(frozen=True, slots=True)
 class Ties:
-    """The paths of the places where somebody holds roles, and of the community on whose roll they stand."""
+    """The area paths of a person's roles, and of the community whose roll they are on."""
 
     roles: tuple[str, ...]
     roll: str | None
 
 
 def may_help(by: Actor, path: str, theirs: Ties) -> bool:
-    """Whether `by`, a worker or an administrator of the place of `path`, may let somebody into their account again.
+    """Return whether `by`, a worker or administrator of the area at `path`, may restore a person's account access.
 
-    A worker helps residents of the roll who hold no role; an administrator whoever is theirs altogether.
+    A worker may help that roll's residents who have no role. Anyone else needs an administrator of all their areas.
     """
     if not theirs.roles and theirs.roll == path:
         return True
@@ -185,10 +188,10 @@ def may_help(by: Actor, path: str, theirs: Ties) -> bool:
 
 
 def strong(password: str) -> bool:
-    """ASVS 5.0 6.2.1: length is what counts; no composition rules."""
+    """Return whether a password has 12 to 256 characters. There are no composition rules (ASVS 5.0, 6.2.1)."""
     return 12 <= len(password) <= 256
 
 
 def typed_login(typed: str) -> str:
-    """An account's name as it is kept: small letters, and none of the wide ones that a Chinese keyboard gives."""
+    """Return a login in stored form: trimmed, half-width and lower case."""
     return normalize("NFKC", typed).strip().lower()

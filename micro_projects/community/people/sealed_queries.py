@@ -1,4 +1,4 @@
-"""What is sealed of people: found by its keyed hash, opened with their key."""
+"""Look up encrypted personal fields by blind index, and decrypt them."""
 
 from __future__ import annotations
 
@@ -14,16 +14,18 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 
 _AT_ONCE = 30_000
-"""People in one statement: SQLite takes 32,766 values, PostgreSQL 65,535."""
+"""People per query; SQLite allows 32,766 parameters and PostgreSQL 65,535."""
 
 
 def vault() -> Vault:
-    """The process's vault."""
+    """Return the application's `Vault`, which encrypts and indexes personal data."""
     return cast(Vault, current_app.extensions["vault"])
 
 
 def person_with(kind: str, value: str) -> int | None:
-    """The person whose secret field has this value (phone, national id), by blind index."""
+    """Return the id of a person whose field `kind` (phone, national_id) has this value, by blind index; None if
+    there is none.
+    """
     query = select(PersonSecret.person_id).where(
         PersonSecret.kind == kind, PersonSecret.blind_index == vault().index(kind, value)
     )
@@ -31,7 +33,7 @@ def person_with(kind: str, value: str) -> int | None:
 
 
 def secret(person_id: int, kind: str) -> str | None:
-    """One secret field in clear. The caller journals why it was opened."""
+    """Decrypt one personal field; None if it is absent or erased. The caller audits the access."""
     row = db.session.execute(
         select(PersonSecret.ciphertext, PersonKey.wrapped)
         .join(PersonKey, PersonKey.person_id == PersonSecret.person_id)
@@ -43,7 +45,7 @@ def secret(person_id: int, kind: str) -> str | None:
 
 
 def sealed_fields(person_ids: Sequence[int], kinds: Sequence[str]) -> Iterator[tuple[int, str, bytes, bytes]]:
-    """Person, kind, ciphertext and wrapped key of each such field that is not erased: one statement."""
+    """Yield (person id, kind, ciphertext, wrapped key) for these people's unerased fields of `kinds`, in one query."""
     for person_id, kind, sealed, wrapped in db.session.execute(*_select_sealed_fields(person_ids, kinds)):
         if sealed is not None and wrapped is not None:
             yield person_id, kind, sealed, wrapped
@@ -61,7 +63,7 @@ def _select_sealed_fields(
 
 
 def has_two_step(person_id: int) -> bool:
-    """Whether the account asks for a code as well as the password."""
+    """Return whether the person has enabled two-step verification."""
     return db.session.scalar(*_select_has_two_step(person_id)) is not None
 
 
@@ -71,13 +73,13 @@ def _select_has_two_step(person_id: int) -> Select[int]:
 
 
 def key_of(person_id: int) -> bytes | None:
-    """A person's wrapped data key; none when it was destroyed."""
+    """Return a person's wrapped data key, or None if it was destroyed."""
     row = db.session.get(PersonKey, person_id)
     return row.wrapped if row else None
 
 
 def secrets(person_ids: Sequence[int], kind: str) -> dict[int, str]:
-    """The same field of several people, one statement for each `_AT_ONCE`. The caller journals why they were opened."""
+    """Decrypt the field `kind` by person id, omitting absent or erased ones. The caller audits the access."""
     query = (
         select(PersonSecret.person_id, PersonSecret.ciphertext, PersonKey.wrapped)
         .join(PersonKey, PersonKey.person_id == PersonSecret.person_id)

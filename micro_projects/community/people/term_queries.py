@@ -1,4 +1,4 @@
-"""Terms of office, those that are over or to come as well."""
+"""Queries on current and future role terms."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def open_holding(person_id: int, role: str, place_id: int, on: date) -> RoleHolding | None:
-    """A term of a role in a place that runs on a day or begins after it."""
+    """Return the person's term of this role and area that is in force on the date `on` or starts later, or None."""
     query = select(RoleHolding).where(
         RoleHolding.person_id == person_id,
         RoleHolding.role == role,
@@ -33,7 +33,7 @@ def open_holding(person_id: int, role: str, place_id: int, on: date) -> RoleHold
 
 @unpacks_until("until_on")
 class RoleTerm(NamedTuple):
-    """A term in a place as its administrator sees it, with the account."""
+    """A role term with its holder's login, for administrators."""
 
     id: int
     name: str
@@ -45,7 +45,7 @@ class RoleTerm(NamedTuple):
 
 
 def terms_in(place_id: int, now: datetime) -> list[RoleTerm]:
-    """Terms in a place itself that run or are to come."""
+    """Return the current and future role terms in this area only, not those above or below."""
     today = now.astimezone(ZONE).date()
     query = (
         select(

@@ -1,4 +1,4 @@
-"""Personal data at rest: AES-GCM under a data key per person, wrapped by a master key outside the database."""
+"""Encryption of personal data at rest: AES-GCM with a key per person, wrapped by a master key outside the database."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ MASTER_VERSION = 1
 
 
 class Vault:
-    """The master key and what it does; one per process, read from a file only the program may read."""
+    """Encrypts, decrypts and blind-indexes personal data with keys derived from the master key."""
 
     def __init__(self, master: bytes) -> None:
         self._wrap = AESGCM(hashlib.sha256(b"wrap" + master).digest())
@@ -23,7 +23,7 @@ class Vault:
 
     @classmethod
     def at(cls, folder: Path) -> Vault:
-        """The vault whose key lies in `folder`; made on first use, mode 0600."""
+        """Load the vault from its key file in `folder`, generating the file (mode 0600) if it is missing."""
         path = folder / f"people-{MASTER_VERSION}.key"
         if not path.exists():
             folder.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -34,17 +34,17 @@ class Vault:
                     file.flush()
                     os.fsync(fd)
             except OSError:
-                path.unlink()  # an empty one would be taken for the key
+                path.unlink()  # an empty file would be mistaken for the key
                 raise
         return cls(path.read_bytes())
 
     def new_key(self) -> bytes:
-        """A fresh data key, wrapped for storing."""
+        """Generate a data key and return it wrapped for storage."""
         nonce = os.urandom(12)
         return nonce + self._wrap.encrypt(nonce, os.urandom(32), b"person")
 
     def fits(self, wrapped: bytes) -> bool:
-        """Whether a data key was wrapped by this master."""
+        """Return whether a data key was wrapped by this master key."""
         try:
             self._data_key(wrapped)
         except InvalidTag:
@@ -52,11 +52,11 @@ class Vault:
         return True
 
     def seal(self, wrapped: bytes, kind: str, value: str) -> bytes:
-        """Encrypt one field of the person whose wrapped key this is."""
+        """Encrypt a field with a wrapped data key, binding it to its `kind`."""
         return self.sealer(wrapped)(kind, value)
 
     def sealer(self, wrapped: bytes) -> Callable[[str, str], bytes]:
-        """The same for several fields of one person: their key is unwrapped once."""
+        """Return a function ``(kind, value)`` that encrypts several fields while unwrapping the key only once."""
         key = self._data_key(wrapped)
 
         def seal(kind: str, value: str) -> bytes:
@@ -66,16 +66,16 @@ class Vault:
         return seal
 
     def open(self, wrapped: bytes, kind: str, ciphertext: bytes) -> str:
-        """Decrypt it; raises InvalidTag when key, kind or bytes do not belong together."""
+        """Decrypt a field. Raises `InvalidTag` if the key or `kind` is wrong or the data was altered."""
         return self.opener(wrapped)(kind, ciphertext)
 
     def opener(self, wrapped: bytes) -> Callable[[str, bytes], str]:
-        """The same for several fields of one person: their key is unwrapped once."""
+        """Return a function ``(kind, ciphertext)`` that decrypts several fields while unwrapping the key only once."""
         key = self._data_key(wrapped)
         return lambda kind, sealed: key.decrypt(sealed[:12], sealed[12:], kind.encode()).decode()
 
     def index(self, kind: str, value: str) -> bytes:
-        """A keyed hash for look-up of a normalised value."""
+        """Return the blind index of a value: an HMAC of `kind` and the trimmed, upper-cased text."""
         return hmac.digest(self._index, f"{kind}:{value.strip().upper()}".encode(), "sha256")
 
     def _data_key(self, wrapped: bytes) -> AESGCM:

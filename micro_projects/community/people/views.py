@@ -1,4 +1,4 @@
-"""Signing in and out, one's account, the roll, roles."""
+"""Views for signing in and out, and the user's account page."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/sign-in")
 @allow("people.sign_in")
 def sign_in() -> Any:
-    """The sign-in page."""
+    """Show the sign-in page."""
     form = SignIn(next=request.args.get("next", ""))
     return _sign_in_page(form)
 
@@ -38,7 +38,10 @@ def _sign_in_page(form: SignIn) -> str:
 @bp.post("/sign-in")
 @allow("people.sign_in")
 def sign_in_post() -> Any:
-    """Sign in: the password is checked outside any transaction, it is slow on purpose."""
+    """Check the login and password, then sign in or ask for a two-step code.
+
+    The slow hash runs outside the write lock.
+    """
     form = SignIn()
     if not form.validate():
         return _sign_in_page(form), 422
@@ -62,14 +65,14 @@ def _checked(form: SignIn) -> Account:
 @bp.post("/sign-out")
 @allow("people.sign_out")
 def sign_out() -> Any:
-    """Sign out; also when the sign-in had run out, for the browser is left all the same."""
+    """Sign out and redirect home. This also applies to an expired session, as the browser may be shared."""
     return leave_for(url_for("front.home"))
 
 
 @bp.route("/account", methods=["GET", "POST"])
 @allow("people.account")
 def account() -> Any:
-    """One's own account: roles, roll entry, password."""
+    """Show the user's roles and roll entry, and process the change-password form."""
     form = ChangePassword()
     if form.validate_on_submit():
         own = db.session.get_one(Account, get_actor().id)

@@ -1,1 +1,5 @@
-"""District › sub-district › community › grid, and the calendars of working days."""
+"""Administrative areas (district › sub-district › community › grid), their maps, and the working-day calendar.
+
+Start with `models.py` and `queries.py`. `calendar_rules.py` computes deadlines in working days, and `map_rules.py`
+validates maps.
+"""

@@ -1,4 +1,4 @@
-"""Who may change places, their maps and the calendar."""
+"""Permissions for areas, maps and the calendar."""
 
 from micro_projects.web.access import ANYONE, role
 

@@ -1,4 +1,4 @@
-"""Adding places and editions of the calendar."""
+"""Create administrative areas and calendar versions."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.web.formatting import ZONE
 
 
 class DayLine(NamedTuple):
-    """One day of a calendar source."""
+    """One day to import into the calendar."""
 
     on: date
     working: bool
@@ -37,7 +37,7 @@ def add_place(
     now: datetime,
     **contact: str,
 ) -> Place:
-    """A place below `parent`."""
+    """Create and return an area below `parent` (None for the district). The caller checks permissions."""
     place = Place(
         parent_id=parent.id if parent else None,
         level=level,
@@ -54,16 +54,17 @@ def add_place(
 
 
 def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> CalendarVersion:
-    """A new edition: the given days over those of the edition before, year by year.
+    """Create and return a calendar version in which `days` replace their years and other years are copied.
 
-    No limit that runs is shortened (calendar_rules.add_working_days); the clock lengthens notices that lose days.
+    Running deadlines are never shortened (see `calendar_rules.add_working_days`), and the scheduler extends notices
+    that lose working days.
     """
     lines = list(days)
     years = {line.on.year for line in lines}
     before = db.session.scalar(select(CalendarVersion.id).order_by(CalendarVersion.id.desc()).limit(1))
-    # numbered here: a sequence would not give the number again that a preview showed
+    # Numbered explicitly, because a sequence would not reuse the number shown in a rolled-back preview.
     version = CalendarVersion(id=(before or 0) + 1, made_at=now, zone=str(ZONE))
-    bulk.reserve_ids(CalendarVersion, 1)  # the sequence keeps up, for machines of the release before
+    bulk.reserve_ids(CalendarVersion, 1)  # advance the sequence for servers still on the previous release
     db.session.add(version)
     db.session.flush()
     firsts = {line.on.year: line for line in reversed(lines)}
@@ -99,7 +100,7 @@ def _put(model: type[CalendarYear | CalendarDay], version: int, rows: list[dict[
 
 
 def _keep(before: int, version: int, replaced: set[int]) -> None:
-    """The other years go on as they were."""
+    """Copy the years not in `replaced` from the calendar version `before` to `version`."""
     years = select(literal(version), CalendarYear.year, CalendarYear.source, CalendarYear.provisional).where(
         CalendarYear.version_id == before, CalendarYear.year.not_in(replaced)
     )

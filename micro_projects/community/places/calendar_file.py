@@ -1,4 +1,4 @@
-"""A file of working days (``calendar import``): read, and laid over the days that stand."""
+"""Parse a working-day table (``calendar import``) and merge it into the current calendar."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ CALENDAR = Table(
 )
 COLUMNS, NEEDED, SAMPLE = CALENDAR.headings, CALENDAR.needed, CALENDAR.sample
 ANNOUNCED = 11
-"""An announcement names at least this many days of a year; fewer are a supplement to it."""
+"""An official announcement lists at least this many days of a year; fewer count as a supplement."""
 
 _TWICE = N_("日期和第%(other)d行重复。")
 _SOURCE = N_("没有写来源。")
@@ -41,7 +41,7 @@ _MIXED = N_("同一年的来源和暂定标记要一致；第%(other)d行写的�
 
 @dataclass(frozen=True, slots=True)
 class Day:
-    """One good line: as `actions.DayLine` takes it."""
+    """A parsed calendar day, with the same fields as `actions.DayLine`."""
 
     on: date
     working: bool
@@ -52,7 +52,7 @@ class Day:
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """The calendar in force: its special days, and of each year the source and whether it is provisional."""
+    """The current calendar: its special days, and each year's source and provisional flag."""
 
     days: Mapping[date, Day]
     years: Mapping[int, tuple[str, bool]]
@@ -60,7 +60,7 @@ class Standing:
 
 @dataclass(frozen=True, slots=True)
 class Changes:
-    """What a file does to the calendar. `days` are those of every year it names, as they will stand."""
+    """The effect of an import. `days` are the resulting days of every year that the file mentions."""
 
     days: list[Day]
     changed: list[Day]
@@ -69,7 +69,7 @@ class Changes:
 
 
 def read(rows: Sequence[Row]) -> tuple[list[Day], list[Fault]]:
-    """Good days and every fault. A source that stands once holds for the rows below it."""
+    """Parse the rows and return the days and all faults. A blank source repeats the first one of its year."""
     good: list[Day] = []
     faults: list[Fault] = []
     seen: dict[date, int] = {}
@@ -90,7 +90,7 @@ def read(rows: Sequence[Row]) -> tuple[list[Day], list[Fault]]:
 
 
 def written(days: Sequence[Day]) -> str:
-    """Days as such a file, so that a person may change some and bring them back."""
+    """Serialise days as CSV in the import format."""
     text = StringIO()
     lines = csv.writer(text)
     for day in days:
@@ -102,7 +102,10 @@ def written(days: Sequence[Day]) -> str:
 def laid_over(
     days: Sequence[Day], standing: Standing, *, whole_years: bool = False, partly: Collection[int] = ()
 ) -> Changes:
-    """The file's days over those that stand; with `whole_years`, instead of all of their years but those `partly`."""
+    """Merge imported days into the current calendar.
+
+    With `whole_years`, they replace their years entirely, except those in `partly`.
+    """
     named, years = {day.on: day for day in days}, _years(days)
     whole = years.difference(partly) if whole_years else set()
     others = [day for on, day in standing.days.items() if on.year in years and on not in named]
@@ -124,7 +127,10 @@ def _works(on: date, standing: Standing) -> bool:
 
 
 def _as_of_year(all_days: Sequence[Day], brought: Sequence[Day], standing: Standing) -> list[Day]:
-    """Each with its year's source; a few days leave a year as provisional as it was, and a new one provisional."""
+    """Sort the days and set each to its year's source and provisional flag.
+
+    A supplement does not make a year final.
+    """
     said: dict[int, tuple[str, bool]] = {}
     for year in _years(brought):
         lines = [day for day in brought if day.on.year == year]

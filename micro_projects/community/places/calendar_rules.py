@@ -1,7 +1,7 @@
-"""Working days (工作日) and the periods counted in them. Pure: the calendar comes in as a value.
+"""Pure deadline arithmetic in working days (工作日).
 
-Instants are aware UTC and periods half-open: `ends` is 24:00 local of the last day, the first instant
-after it. What rests on a year the calendar lacks, or holds only provisionally, says so.
+Times are aware UTC and periods are half-open: `ends` is 24:00 local time on the last day. Results that depend on a
+missing or unannounced year are provisional.
 """
 
 from __future__ import annotations
@@ -14,17 +14,17 @@ from zoneinfo import ZoneInfo
 NOON = time(12)
 DAY = timedelta(days=1)
 CONFIRMED_AFTER = 1
-"""Working days from the last day of a notice to its gate, the letter box confirmed (procedure: Notices)."""
+"""Working days from a notice's last day until its hold ends, if staff confirmed checking the objection box."""
 UNCONFIRMED_AFTER = 3
-"""The same without a confirmation."""
+"""Working days from a notice's last day until its hold ends, without that confirmation."""
 
 
 @dataclass(frozen=True, slots=True)
 class Calendar:
-    """A community's working days as a plain value.
+    """An immutable working-day calendar.
 
-    `days` says of a date whether it is worked; a date it leaves out follows Monday to Friday. `years`
-    are those the table holds, `provisional` those among them not yet announced.
+    `days` maps special dates to whether they are worked; other dates follow Monday to Friday. `years` are the years
+    covered, and `provisional` those not yet announced.
     """
 
     days: Mapping[date, bool]
@@ -33,20 +33,20 @@ class Calendar:
     zone: ZoneInfo
     version: str
     replaced: tuple[datetime, Calendar] | None = None
-    """When it took the place of the edition before, and that edition."""
+    """When this version replaced the previous one, and that version."""
 
     def is_working_day(self, day: date) -> bool:
-        """Whether `day` is worked: make-up days (调休) are, holidays are not."""
+        """Return whether `day` is a working day, allowing for holidays and make-up days (调休)."""
         return self.days.get(day, day.weekday() < 5)
 
     def is_provisional(self, day: date) -> bool:
-        """Whether the answer for `day` may still change: its year is missing or not yet announced."""
+        """Return whether `day` is in a year that is missing or not yet announced, and so may change."""
         return day.year not in self.years or day.year in self.provisional
 
     def provisional_between(self, start: datetime, end: datetime) -> bool:
-        """Whether a period counted from `start` to `end` (half-open) rests on a provisional year.
+        """Return whether the half-open period from `start` to `end` touches a provisional year.
 
-        Ask it wherever a deadline from `add_working_days` is shown.
+        Check this wherever a deadline from `add_working_days` is shown.
         """
         last = _local_day(max(start, end - timedelta.resolution), self)
         return _rests_on_provisional(_local_day(start, self), last, self)
@@ -54,9 +54,9 @@ class Calendar:
 
 @dataclass(frozen=True, slots=True)
 class Period:
-    """A notice's period and gates, aware UTC; `first_day` and `last_day` are the local days counted.
+    """A notice period and the times its hold ends, in UTC; `first_day` and `last_day` are local dates.
 
-    Objections are taken from `starts` (the posting) until before `ends`.
+    Objections are accepted from `starts` (the posting) until before `ends`.
     """
 
     starts: datetime
@@ -69,9 +69,9 @@ class Period:
 
 
 def notice_period(posted_at: datetime, days: int, calendar: Calendar) -> Period:
-    """The period of `days` working days for a notice posted at `posted_at`, that day not counted.
+    """Return the notice period of `days` working days after the day of `posted_at`.
 
-    ValueError for a naive instant or fewer than one day.
+    Raises `ValueError` for a naive time or fewer than one day.
     """
     if days < 1:
         raise ValueError("a notice runs for one working day at least")
@@ -91,10 +91,10 @@ def notice_period(posted_at: datetime, days: int, calendar: Calendar) -> Period:
 
 
 def add_working_days(instant: datetime, n: int, calendar: Calendar) -> datetime:
-    """A deadline: 24:00 local of the `n`-th working day after the day of `instant`; 0 is that day itself.
+    """Return the deadline at 24:00 local on the `n`-th working day after `instant`'s day (0 means that day).
 
-    ValueError for a naive instant or a negative `n`. `Calendar.provisional_between` tells whether it is firm.
-    One that began under an earlier edition ends no sooner than it did by that.
+    A deadline that started under an earlier calendar version is never shortened. Raises `ValueError` for a naive
+    time or negative `n`. See also `Calendar.provisional_between`.
     """
     if n < 0:
         raise ValueError("a deadline lies ahead; take_working_days looks back")
@@ -105,9 +105,9 @@ def add_working_days(instant: datetime, n: int, calendar: Calendar) -> datetime:
 
 
 def take_working_days(instant: datetime, n: int, calendar: Calendar) -> datetime:
-    """The last moment `n` working days before: 24:00 local of the `n`-th working day before `instant`'s day.
+    """Return 24:00 local on the `n`-th working day before `instant`'s day.
 
-    ValueError for a naive instant or `n` below one.
+    Raises `ValueError` for a naive time or `n` below one.
     """
     if n < 1:
         raise ValueError("at least one working day back")
@@ -115,9 +115,9 @@ def take_working_days(instant: datetime, n: int, calendar: Calendar) -> datetime
 
 
 def working_days_between(start: datetime, end: datetime, calendar: Calendar) -> int:
-    """Working days wholly over by `end`, the day of `start` not counted; 0 when `end` is earlier.
+    """Count the working days after `start`'s day that have fully passed by `end`; 0 if `end` is earlier.
 
-    So it reaches `n` exactly at `add_working_days(start, n)`.
+    The count reaches `n` exactly at ``add_working_days(start, n)``.
     """
     day, over = _local_day(start, calendar) + DAY, _local_day(end, calendar)
     count = 0

@@ -1,8 +1,7 @@
-"""Where the working-day table comes from: announced years, and a marked stand-in for the others.
+"""Default calendar data: official holidays for announced years, and a provisional estimate for the others.
 
-Announced: the State Council's yearly notice on holidays and make-up days (调休), as the
-`holidays` package carries it. Not announced: Monday to Friday without the holidays whose date
-the law fixes; every such row is provisional, because the notice will move days.
+Announced years come from the State Council's annual notice, via the `holidays` package. The estimate is Monday to
+Friday minus the holidays with fixed dates.
 """
 
 from __future__ import annotations
@@ -23,12 +22,13 @@ ANNOUNCED = f"国务院办公厅放假安排 (holidays {version('holidays')})"  
 STAND_IN = "尚未公布：周一至周五，法定固定日期放假"  # zh only
 
 _FESTIVALS = ("元旦", "春节", "清明节", "劳动节", "端午节", "中秋节", "国庆节")  # zh only
-# 全国年节及纪念日放假办法 (2024). Spring Festival and the others go by the moon and wait for the notice.
+# Fixed dates from 全国年节及纪念日放假办法 (2024). The other holidays move each year and must wait for the
+# notice.
 _FIXED = {(1, 1): "元旦", (5, 1): "劳动节", (5, 2): "劳动节"} | {(10, d): "国庆节" for d in (1, 2, 3)}
 
 
 class Row(NamedTuple):
-    """One day of the table; `name` is the holiday, or the one it makes up for, else empty."""
+    """One calendar day; `name` is its holiday or the one it makes up for, else empty."""
 
     date: date
     working: bool
@@ -38,7 +38,7 @@ class Row(NamedTuple):
 
 
 def rows(years: Iterable[int] = YEARS) -> Iterator[Row]:
-    """Every day of `years`, in order of the years given."""
+    """Yield every day of `years`, from official data where announced and provisional otherwise."""
     for year in years:
         make = _announced if is_announced(year) else _stand_in
         day = date(year, 1, 1)
@@ -48,14 +48,14 @@ def rows(years: Iterable[int] = YEARS) -> Iterator[Row]:
 
 
 def is_announced(year: int) -> bool:
-    """Whether the package has the year's notice. It predicts holidays for any year, but not working weekends."""
+    """Return whether the `holidays` package has the year's notice, which shows in its working weekends."""
     return any(working for working, _ in _load_special_days(year).values())
 
 
 def complete_year(year: int, standing: Standing) -> list[Day]:
-    """What to import so that an announced `year` gets its holidays; every day that staff entered is kept.
+    """Return the days to import to give a newly announced `year` its holidays, preserving days that staff entered.
 
-    Empty when the year is final already, or when staff entered a whole table of their own for it.
+    Empty if the year is already final or staff entered a full table for it.
     """
     source, provisional = standing.years.get(year, (STAND_IN, True))
     from_stand_in = year in standing.years and source.startswith(STAND_IN)
@@ -75,7 +75,9 @@ def complete_year(year: int, standing: Standing) -> list[Day]:
 
 
 def _find_new_december_days(year: int, standing: Standing) -> list[Day]:
-    """A notice may move days of the December before its year, for the New Year holiday."""
+    """Return `year`'s December special days that the calendar lacks; the next year's notice may add them for New
+    Year.
+    """
     return [
         Day(on, working, name, ANNOUNCED, provisional=False)
         for on, (working, name) in _load_special_days(year).items()
@@ -85,7 +87,7 @@ def _find_new_december_days(year: int, standing: Standing) -> list[Day]:
 
 @cache
 def _load_special_days(year: int) -> Mapping[date, tuple[bool, str]]:
-    """The holidays and working weekends of a year: whether each is worked, and its name."""
+    """Return (is a working day, name) by date for a year's holidays and working weekends."""
     import holidays  # 10 MB, and needed about once a year
 
     table = holidays.country_holidays("CN", years=year, language="zh_CN", expand=False)

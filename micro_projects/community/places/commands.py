@@ -1,4 +1,4 @@
-"""``calendar import``, ``place map``: new editions of the working-day calendar and of a map, from a file."""
+"""The ``calendar import`` and ``place map`` commands."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from micro_projects.web.transactions import begin_write
 
 @click.group()
 def calendar() -> None:
-    """Working days and holidays."""
+    """Manage the calendar of working days and holidays."""
 
 
 @calendar.command("import")
@@ -39,9 +39,9 @@ def calendar() -> None:
 def import_calendar(
     file: Path, whole_years: bool, check: bool, columns: Sequence[str], year: int | None = None
 ) -> None:
-    """Make a new version of the calendar from the State Council's notice (a text file), or from a table.
+    """Import a new calendar version from the State Council's notice (a text file) or from a table.
 
-    The notice replaces its whole year. A spreadsheet or CSV file changes only the days it names.
+    The notice replaces its entire year. A spreadsheet or CSV file changes only the days it lists.
     """
     with file.open("rb") as opened:
         book = tables.read_workbook(opened.read(tables.LARGEST + 1))
@@ -91,14 +91,14 @@ def _say(changes: calendar_file.Changes) -> None:
 
 @click.group()
 def place() -> None:
-    """What belongs to a place."""
+    """Manage administrative areas."""
 
 
 @place.command("map")
 @click.argument("community")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 def import_map(community: str, file: Path) -> None:
-    """Put a community's map in force from a GeoJSON file; COMMUNITY is its name or code, such as FT-LH."""
+    """Import a community's map from a GeoJSON FILE. COMMUNITY is its name or code, such as FT-LH."""
     found = queries.named(community)
     with file.open("rb") as opened:
         data = opened.read(map_rules.LARGEST + 1)

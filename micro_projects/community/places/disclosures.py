@@ -1,4 +1,4 @@
-"""What this package puts in the public log; packages above say it. Shown in docs/disclosures.md."""
+"""Disclosure kinds about the calendar; higher packages write the entries."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Forms of places: shape only."""
+"""The map upload form."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.web.forms import Form
 
 
 class ImportMap(Form):
-    """A map's file."""
+    """Form for uploading a GeoJSON map."""
 
     file = FileField(
         _l("地图文件"),

@@ -1,4 +1,4 @@
-"""The State Council's yearly notice on holidays, pasted as it is published: days off, days worked. Pure."""
+"""Parse the text of the State Council's annual holiday notice into days off and working days."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.community.places.calendar_file import Day
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 FEWEST = 7
-"""Feasts that the law names; a notice with fewer is not whole."""
+"""Number of statutory holidays; a notice with fewer is incomplete."""
 
 NO_HOLIDAYS = Refusal(
     "no_holidays",
@@ -34,23 +34,25 @@ NO_YEAR = Refusal(
 _HEAD = r"[一二三四五六七八九十]+[、.．]([^:：\n]{2,20})[:：]"  # zh only
 _ITEM = re.compile(rf"(?m)^{_HEAD}(.+)$")
 _BROKEN = re.compile(rf"(?<!。)\n(?!{_HEAD})|\n(?=\d)")  # zh only
-"""Where a line ends within an item, as in what is copied from a PDF."""
+"""Matches a line break inside an item, as in text copied from a PDF."""
 _DAY = r"(?:(\d{4})年)?(?:(\d{1,2})月)?(\d{1,2})日(?:[(（]([^)）]*)[)）])?"  # zh only
 _ONE = re.compile(_DAY)
 _SPAN = re.compile(rf"{_DAY}(?:\s*[至到—-]\s*{_DAY})?")  # zh only
 _INSTEAD = re.compile(r"([^，,]+)补[休假]")  # zh only
-"""The days off for a feast that falls on a weekend."""
+"""Matches the days off in lieu of a holiday that falls on a weekend."""
 _WEEK = "一二三四五六日"  # zh only
 _FEASTS = ("元旦", "春节", "清明", "劳动", "端午", "中秋", "国庆")  # zh only
 
 
 def is_notice(text: str) -> bool:
-    """Whether a text has an item such as 一、元旦：1月1日…, as the notice does and a table does not."""
+    """Return whether the text looks like the holiday notice (it has an item such as 一、元旦：1月1日…) rather than
+    a table.
+    """
     return re.search(rf"{_HEAD}{_DAY}", "".join(text.split())) is not None
 
 
 def find_year(text: str) -> int:
-    """The year that the notice's title or opening sentence names; refused when there is none."""
+    """Return the year in the notice's title or first sentence. Raises `Refused` (422) if there is none."""
     found = re.search(r"(20\d\d)年(?:部分节假日|元旦)", "".join(text.split()))  # zh only
     if found is None:
         raise Refused(NO_YEAR)
@@ -58,7 +60,10 @@ def find_year(text: str) -> int:
 
 
 def read(text: str, year: int) -> list[Day]:
-    """Every day of `year` as the notice has it, after those that it names of the December before."""
+    """Parse the notice and return any days it names in the previous December, then every day of `year`.
+
+    Raises `Refused` (422) if it is incomplete or for another year.
+    """
     special: dict[date, tuple[bool, str]] = {}
     lines = filter(None, ("".join(line.split()) for line in text.splitlines()))
     for name, said in _ITEM.findall(_BROKEN.sub("", "\n".join(lines))):
@@ -83,7 +88,7 @@ def read(text: str, year: int) -> list[Day]:
 
 
 def _span(sentence: str, year: int) -> list[date]:
-    """From the first day named to the last."""
+    """Return every date of the first date range in the sentence; empty if it has none."""
     found = _SPAN.search(sentence)
     if found is None:
         return []
@@ -93,17 +98,17 @@ def _span(sentence: str, year: int) -> list[date]:
 
 
 def _days(sentence: str, year: int) -> list[date]:
-    """Each day named."""
+    """Return each date mentioned in the sentence."""
     days: list[date] = []
     for found in _ONE.finditer(sentence):
-        goes_on = days and not found[2]  # a day alone is of the month named last
+        goes_on = days and not found[2]  # a day without a month is in the last month mentioned
         within = (days[-1].year, days[-1].month) if goes_on else (year, 1)
         days.append(_day(found.groups(), *within))
     return days
 
 
 def _day(said: tuple[str | None, ...], year: int, month: int) -> date:
-    """One day; refused when it falls on another weekday than the notice says, as in another year."""
+    """Build a date from a regex match. Raises `Refused` if it does not exist or is not the stated weekday."""
     own_year, own_month, day, aside = said
     try:
         made = date(int(own_year or year), int(own_month or month), int(day or 0))

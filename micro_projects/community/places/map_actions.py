@@ -1,4 +1,4 @@
-"""Putting a community's map in force."""
+"""Save new versions of a community's map."""
 
 from __future__ import annotations
 
@@ -14,13 +14,16 @@ from micro_projects.web.access import permit
 
 
 def import_map(by: Actor, community: Place, map_: Map, now: datetime) -> PlaceMap:
-    """A new edition, by an administrator or a worker of the community; the ones before stay."""
+    """Save a new map version as the community's administrator or worker, and return it.
+
+    Older versions are retained.
+    """
     permit(by, "places.import_map", community.id, community.path)
     return put_map(by, community, map_, now)
 
 
 def put_map(by: Actor, community: Place, map_: Map, now: datetime) -> PlaceMap:
-    """The same for whoever operates the machine."""
+    """Save and return a new map version without a permission check; for the CLI."""
     extent = map_.extent
     row = PlaceMap(
         place_id=community.id,

@@ -1,7 +1,7 @@
-"""A map as a drawing: positions become whole units of a box at most 1000 on its longer side. Pure.
+"""Project a map into SVG coordinates: integers in a box of at most 1000 on its longer side.
 
-Equirectangular at the mean latitude: over a few kilometres no eye tells it from any other projection. Outlines are
-thinned until the drawing is small, whatever the file was.
+The projection is equirectangular at the mean latitude, which is accurate over a few kilometres. Outlines are
+simplified until the drawing is small.
 """
 
 from __future__ import annotations
@@ -16,18 +16,18 @@ from micro_projects.community.places.map_rules import Extent, Map, Polygon, Posi
 
 SIDE = 1000
 EDGE = 30
-"""Free space around the grids."""
+"""Margin around the grids."""
 NARROWEST = 400
-"""A long, narrow community still gets a box in which names can be read."""
+"""Minimum width and height, so that a narrow community's labels stay readable."""
 POINTS = 3000
-"""How many points a drawing has at most."""
+"""Maximum points in a drawing."""
 
 Spot = tuple[int, int]
 
 
 @dataclass(frozen=True, slots=True)
 class Projection:
-    """From positions to the box, and back."""
+    """Converts between geographic positions (in microdegrees) and drawing coordinates."""
 
     extent: Extent
     width: int
@@ -38,18 +38,18 @@ class Projection:
     top: float
 
     def place(self, lon: int, lat: int) -> Spot:
-        """Where a position is in the box."""
+        """Return the drawing coordinates (x, y) of a position."""
         west, _south, _east, north = self.extent
         return round(self.left + (lon - west) * self.per_lon), round(self.top + (north - lat) * self.per_lat)
 
     def position(self, x: float, y: float) -> Position:
-        """What position is there in the box."""
+        """Return the position (longitude, latitude) at the given drawing coordinates."""
         west, _south, _east, north = self.extent
         return round(west + (x - self.left) / self.per_lon), round(north - (y - self.top) / self.per_lat)
 
 
 def projection(extent: Extent) -> Projection:
-    """The projection that fits an extent into the box."""
+    """Return the projection that fits `extent` into the drawing box."""
     narrow = math.cos(math.radians((extent.south + extent.north) / 2_000_000))
     across, up = max((extent.east - extent.west) * narrow, 1.0), max(extent.north - extent.south, 1)
     scale = (SIDE - 2 * EDGE) / max(across, up)
@@ -60,7 +60,7 @@ def projection(extent: Extent) -> Projection:
 
 
 class Area(NamedTuple):
-    """A grid: its outline, and where its name stands."""
+    """A grid's SVG outline and the position of its label."""
 
     code: str
     outline: str
@@ -76,7 +76,7 @@ class Way(NamedTuple):
 
 
 class Named(NamedTuple):
-    """A place known by name."""
+    """A labelled landmark."""
 
     name: str
     x: int
@@ -85,7 +85,7 @@ class Named(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Drawing:
-    """What a page draws of a map."""
+    """The projected shapes of a map, ready for the SVG template."""
 
     to: Projection
     areas: tuple[Area, ...]
@@ -94,7 +94,7 @@ class Drawing:
 
 
 def draw(map_: Map) -> Drawing:
-    """The drawing of a map; coarser when the map is finer than can be seen."""
+    """Project a map into a drawing, simplifying it to at most `POINTS` points."""
     to, step = projection(map_.extent), 1
     while True:
         rings = {
@@ -124,7 +124,7 @@ def draw(map_: Map) -> Drawing:
 
 
 def _thinned(points: Sequence[Spot], step: int) -> list[Spot]:
-    """Without points nearer than `step` to the one before; the ends stay."""
+    """Drop the points closer than `step` to the previous retained one; the endpoints always stay."""
     kept = [points[0]]
     for point in points[1:-1]:
         if abs(point[0] - kept[-1][0]) + abs(point[1] - kept[-1][1]) >= step:
@@ -141,7 +141,7 @@ def _main(polygons: Sequence[Polygon]) -> Polygon:
 
 
 def _name_at(rings: Sequence[Sequence[Spot]]) -> Spot:
-    """The middle of the longest stretch inside, half-way up: inside whatever the shape is, and in no hole."""
+    """Return a label position inside the polygon: the midpoint of its longest interior span at half height."""
     heights = [y for _x, y in rings[0]]
     y = (min(heights) + max(heights)) / 2 + 0.5
     edges = (edge for ring in rings for edge in pairwise(ring))
@@ -156,7 +156,7 @@ def _name_at(rings: Sequence[Sequence[Spot]]) -> Spot:
 
 
 class Dot(NamedTuple):
-    """A numbered dot on the drawing."""
+    """A numbered, linked marker on the drawing."""
 
     number: int
     title: str
@@ -166,12 +166,12 @@ class Dot(NamedTuple):
 
 
 APART = 66
-"""How far apart two dots stand at least."""
+"""Minimum distance between markers."""
 _AROUND = ((1, 0), (-1, 0), (0, 1), (0, -1), (1, 1), (-1, -1), (1, -1), (-1, 1))
 
 
 def apart(dots: Sequence[Dot], to: Projection) -> list[Dot]:
-    """The same dots, those that would cover another moved beside it where there is room."""
+    """Return the markers, moving overlapping ones to an adjacent free position where possible."""
     taken: dict[tuple[int, int], Dot] = {}
     placed = []
     for dot in dots:
@@ -182,7 +182,7 @@ def apart(dots: Sequence[Dot], to: Projection) -> list[Dot]:
 
 
 def _beside(dot: Dot, to: Projection) -> list[Dot]:
-    """Where it may stand: on the spot, or next to it and still in the box."""
+    """Return a marker's candidate positions: its own, then the adjacent ones inside the drawing."""
     moved = [(dot.x + dx * APART, dot.y + dy * APART) for dx, dy in _AROUND]
     return [dot, *(dot._replace(x=x, y=y) for x, y in moved if 0 < x < to.width and 0 < y < to.height)]
 

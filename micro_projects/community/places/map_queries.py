@@ -1,4 +1,4 @@
-"""Reading a community's map. Editions never change, so a process reads one again only for a new grid."""
+"""Queries for community maps. Versions are immutable, so they are cached per process until a grid is added."""
 
 from __future__ import annotations
 
@@ -23,23 +23,20 @@ NO_MAP = Refusal("no_map", N_("本社区还没有地图。"), N_("地图由社�
 
 
 class GridName(NamedTuple):
-    """A grid of the community."""
+    """A grid's id and names."""
 
     id: int
     name: str
     name_en: str
 
     def said(self) -> str:
-        """In the reader's language."""
+        """Return the grid's name in the request's language."""
         return self.name_en if language() == "en" and self.name_en else self.name
 
 
 @dataclass(frozen=True, slots=True)
 class Edition:
-    """One edition, ready to be shown. `grids`: every grid of the community by code, drawn or not.
-
-    Since when it is in force is in `all_editions`.
-    """
+    """A map version ready for display. `grids` has all the community's grids by code, including undrawn ones."""
 
     id: int
     place: str
@@ -49,12 +46,12 @@ class Edition:
     grids: Mapping[str, GridName]
 
     def name(self, code: str) -> str:
-        """A grid's name in the reader's language; empty for none."""
+        """Return a grid's name in the request's language, or "" for an unknown code."""
         return self.grids[code].said() if code in self.grids else ""
 
 
 def in_force(place_id: int) -> Edition | None:
-    """The map of a community, if it has one: one statement."""
+    """Return a community's current map, or None; one query once cached."""
     newest, count = db.session.execute(*_select_in_force(place_id)).one()
     if newest is None:
         return None
@@ -70,13 +67,13 @@ def _select_in_force(place_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def learn(map_id: int, grid: str) -> None:
-    """From now on an edition knows this grid of its community, also one that was added after it was read."""
+    """Clear the map cache if the cached version `map_id` lacks this grid, which was added after it was loaded."""
     if grid not in edition(map_id).grids:
         _edition.cache_clear()
 
 
 def edition(map_id: int) -> Edition:
-    """An edition by its key: no statement once it was read."""
+    """Return the map version with this id, cached per process."""
     return _edition(str(db.engine.url), map_id)
 
 
@@ -90,25 +87,25 @@ def _edition(database: str, map_id: int) -> Edition:
 
 
 def looked_at(place: Place, map_: Map) -> Edition:
-    """What a map would look like in force."""
+    """Return an unsaved map as a version, for previewing."""
     grids = {g.code: GridName(g.id, g.name, g.name_en) for g in queries.grids(place.id)}
     return Edition(0, place.code, editions(place.id) + 1, map_, draw(map_), grids)
 
 
 def editions(place_id: int) -> int:
-    """How many editions there are."""
+    """Return the number of a community's latest map version; 0 if it has none."""
     return db.session.scalar(select(func.max(PlaceMap.edition)).where(PlaceMap.place_id == place_id)) or 0
 
 
 class Past(NamedTuple):
-    """An edition in the list of all."""
+    """A map version's number and upload time."""
 
     number: int
     at: datetime
 
 
 def all_editions(place_id: int) -> Sequence[Past]:
-    """Every edition, the newest first."""
+    """Return a community's latest 50 map versions, newest first."""
     return [Past(*row) for row in db.session.execute(*_select_all_editions(place_id))]
 
 
@@ -119,6 +116,6 @@ def _select_all_editions(place_id: int) -> Select[int, datetime]:
 
 
 def written(place_id: int) -> str | None:
-    """The GeoJSON in force, as published."""
+    """Return the GeoJSON of a community's current map, or None."""
     query = select(PlaceMap.geojson).where(PlaceMap.place_id == place_id)
     return db.session.scalar(query.order_by(PlaceMap.id.desc()).limit(1))

@@ -1,8 +1,8 @@
-"""What a community's map may be: a small, strict part of GeoJSON (RFC 7946). Pure.
+"""Parse and validate community maps, a strict subset of GeoJSON (RFC 7946).
 
-A FeatureCollection of grids (Polygon or MultiPolygon with the property `grid`, a grid's code), paths and roads
-(LineString or MultiLineString, property `kind`), and named points. WGS-84, longitude first. Inside, coordinates are
-whole millionths of a degree (about 0.1 m), so that nothing depends on how a machine rounds.
+A map is a FeatureCollection of grids (Polygon or MultiPolygon, with the code in the property `grid`), roads and
+paths (LineString or MultiLineString, property `kind`) and named points, in WGS-84 with longitude first. Internally,
+coordinates are integer millionths of a degree (about 0.1 m) to avoid rounding differences.
 """
 
 from __future__ import annotations
@@ -18,15 +18,15 @@ from typing import Any, NamedTuple, NoReturn
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 LARGEST = 200_000
-"""Bytes of a file."""
+"""Maximum file size in bytes."""
 COORDINATES = 20_000
-"""Positions in a file."""
+"""Maximum positions in a file."""
 WIDEST = 300_000
-"""Millionths of a degree: no community is 30 km wide."""
+"""Maximum extent in millionths of a degree: about 30 km."""
 LONGEST_NAME = 20
 KINDS = ("road", "path")
 GRID = ("grid", "网格编号", "网格", "code", "编号")  # zh only
-"""What the property with a grid's code is called, the surest first."""
+"""Accepted names of the property that holds a grid's code, in order of preference."""
 UNIT = 1_000_000
 
 _MEND = N_("请改好文件，再上传一次；现在用的地图没有变。")
@@ -88,21 +88,21 @@ class Grid(NamedTuple):
 
 
 class Line(NamedTuple):
-    """A road or a path, for finding one's way."""
+    """A road or path, shown for orientation."""
 
     kind: str
     points: tuple[Position, ...]
 
 
 class Spot(NamedTuple):
-    """A place people know by name."""
+    """A named landmark."""
 
     name: str
     at: Position
 
 
 class Extent(NamedTuple):
-    """West, south, east, north."""
+    """A bounding box in millionths of a degree."""
 
     west: int
     south: int
@@ -110,13 +110,13 @@ class Extent(NamedTuple):
     north: int
 
     def holds(self, lon: int, lat: int) -> bool:
-        """Whether a position is inside, its edge included."""
+        """Return whether a position is inside the box or on its edge."""
         return self.west <= lon <= self.east and self.south <= lat <= self.north
 
 
 @dataclass(frozen=True, slots=True)
 class Map:
-    """A community's map, checked."""
+    """A validated community map."""
 
     grids: tuple[Grid, ...]
     lines: tuple[Line, ...]
@@ -124,18 +124,18 @@ class Map:
 
     @property
     def extent(self) -> Extent:
-        """Around the grids."""
+        """Return the bounding box of the grids."""
         return _around([p for grid in self.grids for polygon in grid.polygons for p in polygon[0]])
 
     def grid_at(self, lon: int, lat: int) -> str:
-        """The code of the grid a position lies in; empty between them."""
+        """Return the code of the grid that contains a position, or ""."""
         for grid in self.grids:
             if any(_inside(polygon, lon, lat) for polygon in grid.polygons):
                 return grid.code
         return ""
 
     def near(self, lon: int, lat: int, metres: int) -> list[str]:
-        """The codes of the grids a position lies in, or whose border is at most so many metres away."""
+        """Return the codes of the grids that contain a position or are within `metres` of it."""
         return [
             grid.code
             for grid in self.grids
@@ -146,7 +146,7 @@ class Map:
         ]
 
     def written(self) -> str:
-        """As GeoJSON again: what was checked and nothing else."""
+        """Serialise the validated features as compact GeoJSON."""
         features = [
             _feature("MultiPolygon", [[_degrees(r) for r in p] for p in g.polygons], {"grid": g.code})
             for g in self.grids
@@ -158,9 +158,9 @@ class Map:
 
 
 def read(data: bytes, codes: Set[str], *, kept: bool = False) -> Map:
-    """A file as a map of the community with these grids; refused at the first thing that is wrong.
+    """Parse GeoJSON as a map of the grids `codes`. Raises `Refused` (422) at the first error.
 
-    `kept`: it was checked before and written anew, which may have made it longer.
+    `kept` skips the size limit for the output of `Map.written`, which may be longer than the upload.
     """
     require(kept or len(data) <= LARGEST, TOO_LARGE)
     require(b"<kml" not in data[:1000].lower(), KML)
@@ -178,20 +178,20 @@ def read(data: bytes, codes: Set[str], *, kept: bool = False) -> Map:
 
 
 def codes_in(data: bytes) -> set[str]:
-    """The codes of grids that a file names, for looking at it where no community is known."""
+    """Return the grid codes in a GeoJSON file (empty if it is malformed), for validating it without a community."""
     try:
         whole = _json(data)
         listed = whole.get("features", [whole])
         named = [about.get(name) for one in listed if (about := one.get("properties")) for name in GRID]
     except (Refused, AttributeError, TypeError):
-        return set()  # `read` says what is wrong
+        return set()  # `read` reports the error
     return {code.strip().upper() for code in named if isinstance(code, str)}
 
 
 def _is_wgs84(crs: Any) -> bool:
-    """Whether a file names no system, or WGS-84 with the longitude first, as QGIS writes it.
+    """Return whether a GeoJSON `crs` is absent, WGS-84 or CGCS2000 (EPSG:4490).
 
-    Or CGCS2000 (EPSG:4490), in which planning offices survey: the two are at most about a metre apart.
+    Planning offices use CGCS2000, which is within about a metre of WGS-84.
     """
     about = crs.get("properties") if isinstance(crs, dict) else None
     name = about.get("name") if isinstance(about, dict) else None
@@ -210,7 +210,7 @@ def _no_number(word: str) -> NoReturn:
 
 
 class _Reading:
-    """One file being read."""
+    """Accumulates and validates the features of one file."""
 
     def __init__(self, codes: Set[str]) -> None:
         self.codes = codes
@@ -250,7 +250,7 @@ class _Reading:
         require(code in self.codes, UNKNOWN_GRID, n=n, grid=code[:40])
         require(code not in self.grids, TWICE, grid=code)
         drawn = [[self._ring(n, ring) for ring in _list(n, p)] for p in _list(n, polygons)]
-        # joining plots leaves slivers, as holes and as parts, that have no area once they are rounded
+        # Merging plots leaves slivers, as holes or parts, that have no area after rounding; drop them.
         made = tuple(tuple(filter(doubled_area, rings)) for rings in drawn if doubled_area(rings[0]))
         require(made, FLAT_RING, n=n)
         self.grids[code] = Grid(code, made)
@@ -258,7 +258,7 @@ class _Reading:
     def _ring(self, n: int, ring: Any) -> Ring:
         points = self._positions(n, ring)
         if points[0] != points[-1]:
-            points += points[:1]  # some programs leave out the last point, which is the first
+            points += points[:1]  # some tools omit the closing point
         require(len(points) > 3, OPEN_RING, n=n)
         return points
 
@@ -284,7 +284,7 @@ def _list(n: int, value: Any) -> list[Any]:
 
 def _position(n: int, pair: Any) -> Position:
     require(isinstance(pair, list) and len(pair) in (2, 3), WRONG_POSITION, n=n)
-    numbers = all(type(v) in (int, float) for v in pair)  # infinity is off the earth, too
+    numbers = all(type(v) in (int, float) for v in pair)  # infinity fails the range check below
     require(numbers, WRONG_POSITION, n=n)
     require(not (abs(pair[0]) <= 90 < abs(pair[1]) <= 180), LATITUDE_FIRST, n=n)
     require(abs(pair[0]) <= 180 and abs(pair[1]) <= 90, OFF_EARTH, n=n)
@@ -301,28 +301,28 @@ def _edges(ring: Ring) -> Iterator[tuple[Position, Position]]:
 
 
 def doubled_area(ring: Ring) -> int:
-    """Twice the area a closed ring encloses."""
+    """Return twice the area enclosed by a closed ring (shoelace formula)."""
     return abs(sum(a[0] * b[1] - b[0] * a[1] for a, b in _edges(ring)))
 
 
 def _inside(polygon: Polygon, x: int, y: int) -> bool:
-    """Whether a ray from the position crosses the polygon's edges an odd number of times."""
+    """Return whether a position is inside the polygon, by ray casting."""
     crossed = False
     for ring in polygon:
         for (ax, ay), (bx, by) in _edges(ring):
             if (ay > y) != (by > y):
-                # left of the edge, in whole numbers
+                # is the point left of the edge? (exact integer arithmetic)
                 side = (x - ax) * (by - ay) - (bx - ax) * (y - ay)
                 crossed ^= side < 0 if by > ay else side > 0
     return crossed
 
 
 METRES = 0.11132
-"""One millionth of a degree of latitude."""
+"""Metres per millionth of a degree of latitude."""
 
 
 def _border(polygon: Polygon, x: int, y: int) -> float:
-    """Metres from a position to the nearest edge; over a few kilometres the earth is flat."""
+    """Return the distance in metres from a position to the polygon's nearest edge, assuming a flat earth."""
     narrow = cos(radians(y / UNIT))
     return METRES * min(
         _apart(((ax - x) * narrow, ay - y), ((bx - x) * narrow, by - y))
@@ -332,7 +332,7 @@ def _border(polygon: Polygon, x: int, y: int) -> float:
 
 
 def _apart(a: tuple[float, float], b: tuple[float, float]) -> float:
-    """How far the line from `a` to `b` passes from the origin."""
+    """Return the distance from the origin to the segment from `a` to `b`."""
     dx, dy = b[0] - a[0], b[1] - a[1]
     length = dx * dx + dy * dy
     along = min(1.0, max(0.0, -(a[0] * dx + a[1] * dy) / length)) if length else 0.0

@@ -1,4 +1,4 @@
-"""A map to begin with: a file of the right form for whoever draws one. Pure."""
+"""A GeoJSON template for drawing a community's map."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 
 def written(codes: Iterable[str]) -> str:
-    """Squares side by side, one for each grid, to be drawn anew."""
+    """Return GeoJSON with a placeholder square for each grid code."""
     squares = []
     for n, code in enumerate(codes):
         west, south, side = 114.0 + 0.002 * n, 22.5, 0.002

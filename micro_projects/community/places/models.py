@@ -1,4 +1,4 @@
-"""Places, their maps, and calendars with source and provisional flag."""
+"""Administrative areas, their maps, and versions of the working-day calendar."""
 
 from datetime import date, datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class Place(Base):
-    """A node of the tree; `path` is its codes from the top, each followed by a slash."""
+    """An administrative area. `path` is the codes from the district down, each followed by a slash."""
 
     __tablename__ = "place"
     __table_args__ = (
@@ -29,7 +29,7 @@ class Place(Base):
 
 
 class PlaceMap(Base):
-    """One edition of a community's map, drawn by the community itself; the newest is in force."""
+    """A version of a community's map; the newest is current."""
 
     __tablename__ = "place_map"
     __table_args__ = (
@@ -44,19 +44,19 @@ class PlaceMap(Base):
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     edition: Mapped[int]
     geojson: Mapped[str]
-    """As checked and written anew: the features we know, their known properties, nothing else."""
+    """The validated and re-serialised map, with known features and properties only."""
     west: Mapped[int]
-    """The extent of its grids, WGS-84, in millionths of a degree."""
+    """The bounding box of its grids, in millionths of a degree (WGS-84)."""
     south: Mapped[int]
     east: Mapped[int]
     north: Mapped[int]
     by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """Who put it in; nobody when it came by the command line."""
+    """The uploader; None for the CLI."""
     at: Mapped[datetime]
 
 
 class CalendarVersion(Base):
-    """One disclosed edition of the calendar of working days; the newest is in force."""
+    """A disclosed version of the working-day calendar; the newest is current."""
 
     __tablename__ = "calendar_version"
 
@@ -66,7 +66,7 @@ class CalendarVersion(Base):
 
 
 class CalendarYear(Base):
-    """A year the edition covers, and whether it is announced yet."""
+    """A year covered by a calendar version, with its source and whether it is still provisional."""
 
     __tablename__ = "calendar_year"
     __table_args__ = (UniqueConstraint("version_id", "year"),)

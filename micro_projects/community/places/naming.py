@@ -1,4 +1,4 @@
-"""Which place people mean when they write its name, in whole, in part or as its code. Pure."""
+"""Pure matching of a typed name, abbreviation or code to administrative areas."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
 Key = tuple[str, ...]
-"""A place by the names from the district down to it."""
+"""An area identified by its names from the district down."""
 LEVELS = ("district", "subdistrict", "community", "grid")
 _ENDINGS = {
     "district": r"(新区|区|县|市)$",
@@ -16,7 +16,7 @@ _ENDINGS = {
     "grid": r"$",
 }
 _USUAL = {"district": "区 县 市", "subdistrict": "街道", "community": "社区"}  # zh only
-"""What a name without a word for its level stands for: never a town or a village, which may lie beside it."""
+"""Suffixes implied by a bare name. Towns and villages are excluded, as one of the same name may exist."""
 _OFFICES = {"办事处": "subdistrict", "居委会": "community", "居民委员会": "community"}  # zh only
 _DIGITS = {c: n for n, c in enumerate("一二三四五六七八九", 1)}  # zh only
 _NUMBER = r"(\d{1,4}|[二三四五六七八九]?十[一二三四五六七八九]?|[一二三四五六七八九])"  # zh only
@@ -24,7 +24,7 @@ _COUNTED = re.compile(f"第?{_NUMBER}号?网格|网格{_NUMBER}")  # zh only
 
 
 def bare(level: str, name: str) -> str:
-    """The name without the word for its level: 临江区 → 临江."""  # zh only
+    """Strip the level suffix from an area's name: 临江区 → 临江."""  # zh only
     return re.sub(_ENDINGS[level], "", name) or name
 
 
@@ -33,7 +33,9 @@ def _without_office(name: str) -> str:
 
 
 def usual(level: str, name: str) -> str:
-    """The name with the word for its level and without its office: 莲花, 莲花居委会 → 莲花社区."""  # zh only
+    """Return an area's name in standard form, with its level suffix and no office suffix: 莲花, 莲花居委会 →
+    莲花社区.
+    """  # zh only
     plain = _without_office(name) or name
     if level == "grid" and (counted := _COUNTED.fullmatch(plain)):
         return f"第{_number(counted[1] or counted[2])}网格"  # zh only
@@ -48,19 +50,22 @@ def _number(said: str) -> int:
 
 
 def _also(level: str, name: str) -> set[str]:
-    """What else a place is called: without the word for its level or its office, or with one where it has none."""
+    """Return an area's alternative names, with and without its level and office suffixes."""
     plain = _without_office(name) or name
     short, office = bare(level, plain), re.sub("(?<=街道)办$", "", plain)  # zh only
     return {short, plain, office, *(plain + word for word in _USUAL[level].split() if plain == short)}
 
 
 def found(typed: str, known: Mapping[Key, str], under: Key = ()) -> Sequence[Key]:
-    """Every place that `typed` may mean, by the strictest way of reading that fits any. `known` gives their codes."""
+    """Return the areas below `under` that `typed` may mean, by the strictest rule that matches.
+
+    `known` maps areas to codes.
+    """
     return Names(known).found(typed, under)
 
 
 class Names:
-    """All that the places of `known` are called, the strictest way first: for whoever looks up many."""
+    """An index of area codes and names, for repeated lookups."""
 
     def __init__(self, known: Mapping[Key, str]) -> None:
         self._ways: tuple[dict[str, list[Key]], ...] = tuple(defaultdict(list) for _ in range(4))
@@ -77,7 +82,9 @@ class Names:
                 short[usual("grid", key[-1])].append(key)
 
     def found(self, typed: str, under: Key = ()) -> Sequence[Key]:
-        """Every place that `typed` may mean."""
+        """Return the areas below `under` that match `typed`, trying the code, own name, joined names and short name
+        in turn.
+        """
         said = _without_office(typed)
         level = next((level for word, level in _OFFICES.items() if typed.endswith(word)), "grid")
         meant = usual(level, typed)

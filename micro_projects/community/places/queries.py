@@ -1,4 +1,4 @@
-"""Reading places and the calendar in force."""
+"""Queries for administrative areas and the working-day calendar."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ SEVERAL_PLACES = Refusal(
 
 
 def place(code: str) -> Place:
-    """The place of that code; refused (404) when there is none."""
+    """Return the area with this code. Raises `Refused` (404) if there is none."""
     return require_found(_of_code(code), NO_PLACE)
 
 
@@ -48,12 +48,12 @@ def _coded(code: str) -> Select[Place]:
 
 
 def by_id(place_id: int) -> Place:
-    """A place by its key."""
+    """Return the area with this id, which must exist."""
     return db.session.get_one(Place, place_id)
 
 
 def at(path: str) -> Place:
-    """The place of a path."""
+    """Return the area with this path, which must exist."""
     row: Place = db.session.scalars(*_at(path)).one()
     return row
 
@@ -64,13 +64,13 @@ def _at(path: str) -> Select[Place]:
 
 
 def community(code: str) -> Place:
-    """The community of that code; refused (404) for any other place."""
+    """Return the community with this code. Raises `Refused` (404) if there is none or it is another kind of area."""
     there = _of_code(code)
     return require_found(there if there and there.level == "community" else None, NO_PLACE)
 
 
 def by_names() -> dict[Key, Place]:
-    """Every place by the names down to it, those above first."""
+    """Return all areas keyed by their names from the district down, parents first."""
     rows = db.session.scalars(select(Place).order_by(func.length(Place.path), Place.path)).all()
     keys: dict[int | None, Key] = {None: ()}
     for row in rows:
@@ -79,7 +79,7 @@ def by_names() -> dict[Key, Place]:
 
 
 def named(typed: str, level: str = "community") -> Place:
-    """The place people mean by a code or a name, of a level when given; refused when none fits, or several."""
+    """Return the area of `level` ("" for any) with this code or name. Raises `Refused` if none or several match."""
     every = by_names()
     fits = [every[key] for key in naming.found(typed, {key: row.code for key, row in every.items()})]
     fits = [row for row in fits if level in ("", row.level)]
@@ -88,12 +88,12 @@ def named(typed: str, level: str = "community") -> Place:
 
 
 def district() -> Place | None:
-    """The district of this database."""
+    """Return the district (the root area), or None before initial setup."""
     return db.session.scalars(select(Place).where(Place.parent_id.is_(None)).limit(1)).first()
 
 
 def communities(path: str = "") -> Sequence[Place]:
-    """Every community below a path, by code."""
+    """Return the communities in or below `path` (default all), ordered by code."""
     return db.session.scalars(*_communities(path)).all()
 
 
@@ -104,11 +104,11 @@ def _communities(path: str) -> Select[Place]:
 
 
 MANY = 20
-"""Of more communities than these a page gives the names alone."""
+"""With more communities than this, pages list only their names."""
 
 
 def directory(every: Sequence[Place]) -> list[tuple[Place, list[Place]]]:
-    """More than `MANY` communities, under the place above each: one statement. Of fewer nothing, and none."""
+    """Group communities under their parent areas, in one query; empty if there are at most `MANY`."""
     if len(every) <= MANY:
         return []
     under: dict[int | None, list[Place]] = {}
@@ -123,7 +123,7 @@ def _with_ids(ids: Sequence[int | None]) -> Select[Place]:
 
 
 def choices(every: Sequence[Place], name: Callable[[Place], str] = attrgetter("name")) -> dict[str, str]:
-    """Places to choose from, by code; those of one name with the place above them, which takes a statement."""
+    """Return select labels by area code, distinguishing equal names by their parent area and then by code."""
     names = [name(one) for one in every]
     if len(set(names)) < len(names):
         parents = db.session.scalars(*_with_ids(list({one.parent_id for one in every})))
@@ -133,23 +133,29 @@ def choices(every: Sequence[Place], name: Callable[[Place], str] = attrgetter("n
 
 
 def ids_below(path: str) -> Select[int]:
-    """For another statement: the places in or below a path. By these an index is used; by a row's own path none is."""
+    """Return a subquery of the area ids in or below `path`.
+
+    Filtering by these ids uses an index; a row's own path does not.
+    """
     return ids_within([path])
 
 
 def ids_within(paths: Iterable[Any]) -> Select[int]:
-    """The same of several paths."""
+    """Return a subquery of the area ids in or below any of `paths`."""
     return select(Place.id).where(in_or_below(Place.path, paths)).correlate(None)
 
 
 def subjects_below(kind: str, paths: Iterable[Any]) -> Select[int]:
-    """Their subjects of a kind that belongs to no grid; no other place's are read."""
+    """Return a subquery of the ids of the subjects of `kind` in or below any of `paths`."""
     its = get_alias(SubjectRow, "at or below")
     return select(its.id).where(its.place_id.in_(ids_within(paths)), its.kind == kind).correlate(None)
 
 
 def below(paths: Sequence[str], *, grids: bool = True) -> Sequence[Place]:
-    """Every place in or below any of these paths, in the order of the tree; without `grids` only those among them."""
+    """Return the areas in or below any of `paths` in tree order.
+
+    Without `grids`, a grid is included only if listed itself.
+    """
     if not paths:
         return []
     query = select(Place).where(in_or_below(Place.path, paths))
@@ -159,7 +165,7 @@ def below(paths: Sequence[str], *, grids: bool = True) -> Sequence[Place]:
 
 
 def grids(community_id: int) -> Sequence[Place]:
-    """The grids of a community, as its office listed them."""
+    """Return a community's grids in order of creation."""
     return db.session.scalars(*_grids(community_id)).all()
 
 
@@ -169,12 +175,12 @@ def _grids(community_id: int) -> Select[Place]:
 
 
 def code_of(place_id: int) -> str:
-    """A place's code."""
+    """Return the code of the area with this id."""
     return db.session.scalars(select(Place.code).where(Place.id == place_id)).one()
 
 
 def calendar() -> Calendar:
-    """The calendar in force. Editions never change, so each is read once per process."""
+    """Return the current working-day calendar (plain Monday to Friday if there is none), cached by version."""
     version = db.session.scalars(*_calendar()).first()
     if version is None:
         return Calendar({}, frozenset(), frozenset(), ZONE, "0")
@@ -187,12 +193,12 @@ def _calendar() -> Executable:
 
 
 def due_after(start: datetime, days: int) -> datetime:
-    """A deadline: 24:00 of the `days`-th working day after the day of `start`."""
+    """Return the deadline at 24:00 on the `days`-th working day after `start`, by the current calendar."""
     return calendar_rules.add_working_days(start, days, calendar())
 
 
 def edition(version: str) -> Calendar:
-    """A disclosed edition by its number, as a notice keeps it: no statement once it was read."""
+    """Return a calendar by the version number that a notice stores, cached per process; "0" gives the current one."""
     return _edition(str(db.engine.url), int(version)) if version != "0" else calendar()
 
 
@@ -214,13 +220,13 @@ def _edition(database: str, version: int) -> Calendar:
 
 
 def newest_edition() -> tuple[str, str]:
-    """Its number and zone, for the act that makes it: `calendar` would remember one that is only previewed."""
+    """Return the newest calendar version's number and zone without caching, since a preview may roll it back."""
     row = db.session.scalar(select(CalendarVersion).order_by(CalendarVersion.id.desc()).limit(1))
     return (str(row.id), row.zone) if row else ("0", str(ZONE))
 
 
 def calendar_years() -> Sequence[CalendarYear]:
-    """The years of the edition in force, for the calendar's page."""
+    """Return the years of the current calendar version, in order."""
     newest = select(func.max(CalendarVersion.id)).scalar_subquery()
     return db.session.scalars(
         select(CalendarYear).where(CalendarYear.version_id == newest).order_by(CalendarYear.year)
@@ -228,7 +234,7 @@ def calendar_years() -> Sequence[CalendarYear]:
 
 
 def calendar_days() -> Sequence[CalendarDay]:
-    """The days that differ from Monday–Friday in the edition in force."""
+    """Return the holidays and working weekends of the current calendar version, in order."""
     newest = select(func.max(CalendarVersion.id)).scalar_subquery()
     return db.session.scalars(
         select(CalendarDay).where(CalendarDay.version_id == newest).order_by(CalendarDay.on)
@@ -236,7 +242,7 @@ def calendar_days() -> Sequence[CalendarDay]:
 
 
 def standing_calendar() -> Standing:
-    """The edition in force, as a file is laid over it."""
+    """Return the current calendar in the form that `calendar_file.laid_over` merges an import into."""
     years = {year.year: (year.source, year.provisional) for year in calendar_years()}
     days = {day.on: Day(day.on, day.working, day.name, *years[day.on.year]) for day in calendar_days()}
     return Standing(days, years)

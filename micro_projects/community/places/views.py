@@ -1,4 +1,4 @@
-"""A community's map: its page, the drawing as a picture, the GeoJSON, and the upload."""
+"""Views for community maps: page, SVG, GeoJSON and upload."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from micro_projects.web.form_handling import handle_form
 @bp.get("/c/<place>/map")
 @allow("places.map")
 def map_page(place: str) -> Any:
-    """The map in force, and its editions."""
+    """Show a community's current map and its version history."""
     community = queries.community(place)
     return render_template(
         "community/map.html",
@@ -36,7 +36,7 @@ def map_page(place: str) -> Any:
 @bp.get("/c/<place>/map.svg")
 @allow("places.map")
 def map_picture(place: str) -> Response:
-    """The drawing alone, for a picture that can be pressed. Kept by the browser until it is asked in other words."""
+    """Serve the current map as an SVG, with an ETag and varying by the language cookie."""
     shown = require_found(map_queries.in_force(queries.community(place).id), map_queries.NO_MAP)
     answer = make_response(render_template("community/map.svg", map=shown))
     answer.mimetype = "image/svg+xml"
@@ -49,7 +49,7 @@ def map_picture(place: str) -> Response:
 @bp.get("/c/<place>/map.geojson")
 @allow("places.map")
 def map_file(place: str) -> Response:
-    """The map as data."""
+    """Download the current map as GeoJSON."""
     written = require_found(map_queries.written(queries.community(place).id), map_queries.NO_MAP)
     answer = Response(written, mimetype="application/geo+json")
     save_as(answer, f"{place}.geojson")
@@ -59,14 +59,14 @@ def map_file(place: str) -> Response:
 @bp.get("/c/<place>/map/upload")
 @allow("places.import_map")
 def import_map(place: str) -> Any:
-    """Choose a file."""
+    """Show the map upload form."""
     return _upload_page(_kept_by_me(place), ImportMap())
 
 
 @bp.get("/c/<place>/map/sample.geojson")
 @allow("places.import_map")
 def sample_map(place: str) -> Response:
-    """A file of the right form, with the community's grids as squares."""
+    """Download a GeoJSON template with a square for each of the community's grids."""
     community = _kept_by_me(place)
     written = map_sample.written(grid.code for grid in queries.grids(community.id))
     answer = Response(written, mimetype="application/geo+json")
@@ -77,7 +77,7 @@ def sample_map(place: str) -> Response:
 @bp.post("/c/<place>/map/look")
 @allow("places.import_map")
 def look_at_map(place: str) -> Any:
-    """Check a file, and show it beside the map in force; nothing is changed."""
+    """Validate an uploaded map and preview it beside the current one, without saving."""
     community, form = _kept_by_me(place), ImportMap()
     if not form.validate():
         return _upload_page(community, form), 422
@@ -96,7 +96,7 @@ def look_at_map(place: str) -> Any:
 
 
 def _read(community: Place, form: ImportMap, written: str = "") -> map_rules.Map:
-    """The form's file, or what was written anew of one."""
+    """Parse the previewed GeoJSON `written` if given, else the form's file."""
     data = written.encode() or form.file.data.stream.read(map_rules.LARGEST + 1)
     return map_rules.read(data, {grid.code for grid in queries.grids(community.id)}, kept=bool(written))
 
@@ -104,7 +104,7 @@ def _read(community: Place, form: ImportMap, written: str = "") -> map_rules.Map
 @bp.post("/c/<place>/map/upload")
 @allow("places.import_map")
 def import_map_post(place: str) -> Any:
-    """Check a file, or what was looked at, and put it in force; what is wrong with it is said at the field."""
+    """Validate an uploaded or previewed map and save it as the new version."""
     community, form = _kept_by_me(place), ImportMap()
     written = request.form.get("written", "")
 

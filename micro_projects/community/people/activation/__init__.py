@@ -1,1 +1,4 @@
-"""People get into their account with a code on a slip or in a message, good once, and choose their own password."""
+"""Account activation with one-time codes, printed on slips or sent by message; users choose their own password.
+
+Start with `actions.py`. `views.py` has the user's pages, and `slip_views.py` the staff's.
+"""

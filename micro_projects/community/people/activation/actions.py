@@ -1,4 +1,4 @@
-"""Codes printed or sent, and used: somebody gets into their account and chooses the password."""
+"""Issue and redeem activation codes."""
 
 from __future__ import annotations
 
@@ -30,24 +30,26 @@ HOLDER = Actor(None, "持开通单的人")  # zh only
 
 
 def draw(person_ids: Collection[int]) -> dict[int, str]:
-    """A fresh plain code for each person, to be printed; it serves once `issue` or `put_in_force` has taken it."""
+    """Generate a plaintext activation code per person id. Codes are valid only after `issue` or `put_in_force`."""
     return {person_id: base32.generate_code(code_rules.LENGTH) for person_id in dict.fromkeys(person_ids)}
 
 
 def issue(by: Actor, place: Place, drawn: dict[int, str], now: datetime) -> None:
-    """Put codes in force that were printed: for whom a worker or an administrator may help."""
+    """Activate printed codes (by person id). Raises `Refused` unless `by` may help all these people."""
     require_help(by, place, drawn, now)
     put_in_force(by, place.id, drawn, now)
 
 
 def require_help(by: Actor, place: Place, person_ids: Collection[int], now: datetime) -> None:
-    """Refuse who may not let all of these people into their accounts."""
+    """Raise `Refused` unless `by` may issue activation codes for all these people."""
     permit(by, "people.print_slips", place.id, place.path)
     require(codes.helped_by(by, place.path, [*person_ids], now) == {*person_ids}, rules.NOT_THEIR_ACCOUNT)
 
 
 def put_in_force(by: Actor, place_id: int, drawn: dict[int, str], now: datetime) -> None:
-    """What `issue` does; founding and whoever operates the machine do it too. An earlier slip ends."""
+    """Activate plaintext codes (by person id) without a permission check, cancelling earlier ones; for initial
+    setup and the CLI.
+    """
     let_serve(by, place_id, {person_id: codes.mac(code) for person_id, code in drawn.items()}, now)
 
 
@@ -60,7 +62,10 @@ def let_serve(
     channels: Mapping[int, str] | None = None,
     life: timedelta = code_rules.LIFE,
 ) -> list[Activation]:
-    """The same for codes of which only the hash is known; `channels` says by what each leaves, if not on paper."""
+    """Store and return activations for code hashes (by person id), cancelling earlier ones.
+
+    `channels` gives the channel of those not printed.
+    """
     ending.end_codes(list(macs), now)
     made = [
         Activation(
@@ -85,10 +90,11 @@ def let_serve(
 def activate(
     by: Actor, slip_id: int, login: str, password_hash: str, now: datetime, *, origin: str = ""
 ) -> Account:
-    """The holder of a slip chooses the password, and the account's name where there is none yet.
+    """Redeem an activation code: set the password, and the login of a new account. Raises `Refused` if the code is
+    not valid.
 
-    Who printed the slip could have kept it: as after a password set by others, payments wait for some days.
-    `origin` is a keyed hash of the client's IP address, so that auditors see many codes used from one place.
+    Whoever printed the slip could have used it, so payments are blocked for some days, as after a reset. `origin`
+    is a keyed hash of the client's IP address, which lets auditors spot many codes used from one address.
     """
     permit(by, "people.activate", 0, "")
     slip = db.session.get_one(Activation, slip_id)
@@ -114,7 +120,9 @@ def activate(
 
 
 def choose(person_id: int, login: str, password_hash: str, now: datetime) -> Account:
-    """The password of somebody whose identity is shown, and the account's name where there is none yet."""
+    """Set the password of a person whose identity was verified, creating the account with `login` if needed, and
+    return it.
+    """
     ending.end_codes([person_id], now)
     account = db.session.get(Account, person_id)
     if account is None:
@@ -123,14 +131,17 @@ def choose(person_id: int, login: str, password_hash: str, now: datetime) -> Acc
         return account
     if not account.password_hash:
         account.login = _login(login, account)
-        forget_two_step(person_id)  # an account that an earlier release closed has it still
+        forget_two_step(person_id)  # accounts closed by earlier releases may still have it
     account.password_hash = password_hash
     account.epoch += 1
     return account
 
 
 def _login(wished: str, account: Account | None) -> str:
-    """The name somebody wished for, when it is free; a number to write down when they wished for none."""
+    """Return the requested login; if it is blank, the existing one or a random number.
+
+    Raises `Refused` if it is invalid or taken.
+    """
     if not wished.strip():
         return account.login if account else _free_number()
     name = code_rules.require_login(wished)

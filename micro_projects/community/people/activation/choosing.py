@@ -1,4 +1,4 @@
-"""The page on which somebody chooses their password, however it was shown who they are."""
+"""The password page shared by all ways of activating an account."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ from micro_projects.web.errors import format_refusal_lines
 
 
 def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:
-    """Ask for the password, and for the account's name where there is none yet. Signed in once both are chosen.
+    """Show and process the form for a password, and a login if the account is new; then sign the user in.
 
-    `choose` is given the name that was wished for and the password's hash, and writes them.
+    `choose(login, password_hash)` saves them and returns the account.
     """
     account = db.session.get(Account, person_id)
     known = account is not None and bool(account.password_hash)

@@ -1,4 +1,4 @@
-"""A code ends when what it was given for is over: its owner is in or takes office, or it went astray."""
+"""Cancel activation codes and staff-set passwords when a person's role or contact details change."""
 
 from __future__ import annotations
 
@@ -28,7 +28,10 @@ _AT_ONCE = 500
 
 
 def end_codes(person_ids: Sequence[int], now: datetime, *only: ColumnElement[bool]) -> None:
-    """The unused codes of these people serve no more. The caller's act is journalled."""
+    """Cancel these people's unused activation codes that match the conditions `only`.
+
+    The caller writes the audit entry.
+    """
     for start in range(0, len(person_ids), _AT_ONCE):
         db.session.execute(
             update(Activation)
@@ -44,15 +47,17 @@ def end_codes(person_ids: Sequence[int], now: datetime, *only: ColumnElement[boo
 
 
 def end_sent(person_ids: Sequence[int], kinds: Sequence[str], now: datetime) -> None:
-    """The same for codes that went to an address of one of these kinds; a slip stays."""
+    """Cancel these people's unused codes that were sent to an address of one of these `kinds`; printed slips stay
+    valid.
+    """
     channels = [channel for channel, kind in ADDRESSES.items() if kind in kinds]
     end_codes(person_ids, now, Activation.channel.in_(channels))
 
 
 def after_new_role(person_id: int, now: datetime) -> None:
-    """What somebody got from one who could not give it now ends: a code, a password. They are told.
+    """Cancel a new role holder's code or password if whoever issued it may no longer help them, and notify them.
 
-    The caller's act is journalled.
+    The caller writes the audit entry.
     """
     code_ended = _end_code(person_id, now)
     if _end_password(person_id, now):
@@ -62,11 +67,14 @@ def after_new_role(person_id: int, now: datetime) -> None:
 
 
 def _end_code(person_id: int, now: datetime) -> bool:
-    """Whether one ended that still served."""
+    """Cancel the person's code if its issuer may no longer help them; return whether an unexpired code was
+    cancelled.
+    """
     code = codes.last_code(person_id)
     if code is None or code.used_at or code.ended_at:
         return False
-    operators = code.issued_by is None and not code.channel  # a message was asked for at /register
+    # a sent code without an issuer was requested at /register
+    operators = code.issued_by is None and not code.channel
     if operators or _could_still(code.issued_by, code.place_id, person_id, now):
         return False
     end_codes([person_id], now)
@@ -74,9 +82,10 @@ def _end_code(person_id: int, now: datetime) -> bool:
 
 
 def _end_password(person_id: int, now: datetime) -> bool:
-    """Whether one ended, and every sign-in with it: whoever typed it could make a change that is only asked for.
+    """Clear a password set by staff who may no longer help the person, ending its sessions; return whether it was
+    cleared.
 
-    It is asked for where no administrator could let its owner in again.
+    If no administrator could restore access, the owner is only asked to change it.
     """
     typed = office_queries.password_typed_by_other(person_id) if codes.logins([person_id]) else None
     if typed is None or _could_still(typed.person_id, typed.place_id, person_id, now):
@@ -92,7 +101,7 @@ def _end_password(person_id: int, now: datetime) -> bool:
 
 
 def _could_still(helper_id: int | None, place_id: int | None, person_id: int, now: datetime) -> bool:
-    """Whether somebody's offices leave a helper in a place free to let them into their account."""
+    """Return whether the helper may still give this person access to their account, given the person's roles."""
     if not codes.ties([person_id], now)[person_id].roles:
         return True
     helper = queries.actor(helper_id, now) if helper_id else None
@@ -101,7 +110,7 @@ def _could_still(helper_id: int | None, place_id: int | None, person_id: int, no
 
 
 def _administrators(person_id: int, now: datetime) -> list[queries.Holder]:
-    """The others who can let somebody in office into their account."""
+    """Return the other administrators whose area covers all of this role holder's areas."""
     ties = codes.ties([person_id], now)[person_id]
     paths = [*ties.roles, *filter(None, [ties.roll])]
     return [
@@ -112,7 +121,7 @@ def _administrators(person_id: int, now: datetime) -> list[queries.Holder]:
 
 
 def _ask_for_another(person_id: int, to_owner: str, to_helpers: str, now: datetime) -> None:
-    """Its owner hears of it; where they have no other way in, so do the nearest administrators who can help."""
+    """Notify the person that they need a new code and, if they cannot sign in, the nearest administrators too."""
     people_hooks.notify_people.emit([person_id], build_message(to_owner), "/activate", now, at_once=True)
     if codes.logins([person_id]):
         return
@@ -125,7 +134,9 @@ def _ask_for_another(person_id: int, to_owner: str, to_helpers: str, now: dateti
 
 
 def before_new_phones(indexes: Mapping[int, bytes | None], now: datetime) -> list[int]:
-    """Telephones are about to be written, by person and keyed hash: codes sent to others end. Whose is another."""
+    """Before phone numbers (blind index by person id) are written, cancel codes sent to the old ones; return the
+    ids whose number changes.
+    """
     ids = list(indexes)
     same: set[int] = set()
     for start in range(0, len(ids), _AT_ONCE):

@@ -1,4 +1,4 @@
-"""Forms of activation: one thing a page."""
+"""Forms for account activation."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from micro_projects.web.forms import Form, at_most, required
 
 
 class ActivationCode(Form):
-    """The code of a slip or a message."""
+    """Form for entering an activation code."""
 
     code = StringField(
         _l("激活码"),
@@ -20,7 +20,7 @@ class ActivationCode(Form):
 
 
 class ChoosePassword(Form):
-    """A new password."""
+    """Form for choosing a password."""
 
     password = PasswordField(
         _l("新密码（至少 12 个字）"),
@@ -31,7 +31,7 @@ class ChoosePassword(Form):
 
 
 class ChooseAccount(ChoosePassword):
-    """The same, with the account's name."""
+    """Form for choosing a login and a password."""
 
     login = StringField(
         _l("账号"),
@@ -41,7 +41,10 @@ class ChooseAccount(ChoosePassword):
 
 
 class PrintSlips(Form):
-    """For whom codes are printed or sent, and the newest one that was seen: two presses issue them once."""
+    """Form for issuing codes to a group (`who`).
+
+    `seen` is the newest activation id shown, so a double click issues them once.
+    """
 
     who = HiddenField()
     seen = HiddenField()

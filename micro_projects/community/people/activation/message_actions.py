@@ -1,4 +1,4 @@
-"""Codes that leave in a message, for those whose telephone or address is known; the others get a slip."""
+"""Send activation codes by message to people with a known phone number or address."""
 
 from __future__ import annotations
 
@@ -19,9 +19,10 @@ from micro_projects.web.access import permit
 
 
 def send(by: Actor, place: Place, person_ids: Collection[int], now: datetime, *, waited_for: bool) -> int:
-    """Send a code to each of these people who can be reached: how many. Earlier codes of theirs end.
+    """Send a new code to each reachable person, cancelling earlier ones; return the count. Raises `Refused` if
+    nobody is reachable.
 
-    `waited_for`: they are at the counter or on the telephone; others are not disturbed at night.
+    With `waited_for`, the recipient is waiting, so quiet hours do not apply.
     """
     permit(by, "people.print_slips", place.id, place.path)
     actions.require_help(by, place, person_ids, now)
@@ -29,7 +30,7 @@ def send(by: Actor, place: Place, person_ids: Collection[int], now: datetime, *,
 
 
 def in_turns(place: Place, now: datetime) -> list[list[int]]:
-    """All residents who wait for a code and can be reached, as many together as one act takes."""
+    """Return the ids of reachable residents who need a code, in batches of one transaction each."""
     return _turns([one.person_id for one in queries.residents(place.id, now, None, by_message=True)])
 
 
@@ -38,7 +39,7 @@ def _turns(all_: list[int]) -> list[list[int]]:
 
 
 def send_to_waiting(by: Actor, place: Place, person_ids: Sequence[int], now: datetime) -> int:
-    """`send`, to those of one turn who still wait: somebody else may have pressed too."""
+    """Send codes to those residents of a batch who still need one, and return the count."""
     still = [
         one.person_id for one in queries.residents(place.id, now, None, by_message=True, among=person_ids)
     ]
@@ -46,13 +47,13 @@ def send_to_waiting(by: Actor, place: Place, person_ids: Sequence[int], now: dat
 
 
 def officials_in_turns(by: Actor, place: Place, now: datetime) -> list[list[int]]:
-    """`in_turns`, of those in office whom `by` may help."""
+    """Return the ids of reachable role holders who need a code and whom `by` may help, in batches."""
     permit(by, "people.print_slips", place.id, place.path)
     return _turns(list(queries.reached_by(_unsent(queries.own_officials(by, place.path, now)))))
 
 
 def send_to_officials(by: Actor, place: Place, person_ids: Sequence[int], now: datetime) -> int:
-    """`send_to_waiting`, of those in office."""
+    """Send codes to those role holders of a batch who still need one, and return the count."""
     still = _unsent(queries.officials(place.path, now, among=person_ids))
     return send(by, place, still, now, waited_for=False) if still else 0
 
@@ -62,7 +63,7 @@ def _unsent(officials: Sequence[queries.Waiting]) -> list[int]:
 
 
 def send_to_asker(by: Actor, place: Place, person_id: int, now: datetime) -> None:
-    """Whom the roll confirms has a code sent to the telephone on the roll."""
+    """Send a short-lived code to a person whose self-service request matched the roll, at their registered address."""
     _send(by, place, [person_id], now, waited_for=True, life=rules.ASKED_LIFE)
 
 
@@ -80,7 +81,7 @@ def _send(
 
 
 def note_all(activation_ids: Sequence[int], now: datetime, *, arrived: bool) -> None:
-    """`note`, of many messages."""
+    """Record whether these codes' messages were delivered; undelivered codes are cancelled."""
     came = {"sent_at": now} if arrived else {"undelivered_at": now, "ended_at": now}
     db.session.execute(
         update(Activation)

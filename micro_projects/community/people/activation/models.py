@@ -1,4 +1,4 @@
-"""The codes by which people get into their account, on a slip or in a message: of each a keyed hash is kept."""
+"""Activation codes, stored only as keyed hashes."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class Activation(Base):
-    """One code: whose, who issued it, until when it serves. A new one ends the one before, on whatever way."""
+    """A one-time activation code. A person has at most one in force, so a new one cancels the last."""
 
     __tablename__ = "activation"
     __table_args__ = (
@@ -28,19 +28,19 @@ class Activation(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"), index=True)
     mac: Mapped[bytes] = mapped_column(unique=True)
-    """HMAC of the code under the people's key, which is no part of the database."""
+    """HMAC of the code under the personal data key, which is not in the database."""
     issued_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """None: whoever operates the machine, or they themselves."""
+    """None for the CLI or a self-service request."""
     issued_at: Mapped[datetime]
     expires_at: Mapped[datetime]
     used_at: Mapped[datetime | None]
     ended_at: Mapped[datetime | None]
-    """A later code of the same person took its place, its message did not arrive, or see `ending.py`."""
+    """When it was cancelled: replaced by a later code, undeliverable, or see `ending.py`."""
     channel: Mapped[str] = mapped_column(server_default="")
-    """A key of `rules.ADDRESSES`; empty: on a printed slip."""
+    """A key of `rules.ADDRESSES`, or empty for a printed slip."""
     sent_at: Mapped[datetime | None]
     undelivered_at: Mapped[datetime | None]
-    """When its message was given up."""
+    """When delivery of its message was abandoned."""
 
 
 never_deleted("activation")

@@ -1,4 +1,4 @@
-"""The slips (开通单): four to an A4 sheet, made once, in memory, and kept nowhere."""
+"""Printed activation slips (开通单), four per A4 page, generated in memory and never stored."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 ADDRESS = "/activate"
-"""Short, because it is typed from paper."""
+"""Short, because users type it from paper."""
 
 
 def slips(place: Place, drawn: Mapping[int, str], now: datetime) -> bytes:
-    """The PDF of these people's slips, in the order of `drawn`: plain codes by person. Four statements.
+    """Render a PDF of activation slips for `drawn` (plaintext codes by person id), in that order. Four queries.
 
-    Putting the codes in force journals why the names were opened.
+    The audit entry for issuing the codes accounts for decrypting the names.
     """
     names, logins = queries.secrets(list(drawn), "name"), codes.logins(list(drawn))
     found = codes.whereabouts(list(drawn), now)
@@ -45,7 +45,7 @@ def slips(place: Place, drawn: Mapping[int, str], now: datetime) -> bytes:
 
 
 def _to(found: codes.Found | None) -> str:
-    """By what whoever hands the slips out tells two people with one name apart."""
+    """Return the slip's address line (household, or area and role), which distinguishes people with the same name."""
     if found is None:
         return ""
     return f"{found.where} · {_(ROLES[found.role])}" if found.role else found.where
@@ -54,7 +54,7 @@ def _to(found: codes.Found | None) -> str:
 def _slip(name: str, login: str, code: str) -> dict[str, Any]:
     grouped = base32.grouped(code, GROUP)
     lead = _("用这张纸给自己的账号设一个新密码。您的账号是 %(login)s。", login=login) if login else ""
-    # after the # nothing is sent to a server or kept in its logs
+    # A URL fragment is not sent to the server, so the code stays out of logs.
     square = draw_qr_code(f"{current_app.extensions['settings'].base_url}{ADDRESS}#{grouped}")
     return {
         "name": name,
@@ -65,7 +65,7 @@ def _slip(name: str, login: str, code: str) -> dict[str, Any]:
 
 
 def _said(now: datetime) -> dict[str, Any]:
-    """What every slip says."""
+    """Return the instructions common to all slips."""
     plain = readable(f"{current_app.extensions['settings'].base_url}{ADDRESS}").partition("://")[2]
     return {
         "way": _("用手机扫右边的二维码；或者打开 %(address)s，填下面的码：", address=plain),

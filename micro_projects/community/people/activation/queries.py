@@ -1,4 +1,4 @@
-"""Whose code it is, who is still without an account, and who may be helped by whom."""
+"""Queries for activation codes, people without accounts, and whom staff may help."""
 
 from __future__ import annotations
 
@@ -25,22 +25,22 @@ from micro_projects.web.formatting import ZONE
 
 
 def mac(code: str) -> bytes:
-    """What is kept of a plain code."""
+    """Return the keyed hash under which a plaintext code is stored."""
     return queries.vault().index("activation", code)
 
 
 def typed(code: str) -> Activation | None:
-    """The slip of a plain code."""
+    """Return the activation for a normalised plaintext code, or None."""
     return db.session.scalar(select(Activation).where(Activation.mac == mac(code)))
 
 
 def newest(place_id: int) -> int:
-    """The newest slip of a place: whoever prints has seen it."""
+    """Return the id of an area's newest activation (0 if none), used to detect duplicate submissions."""
     return db.session.scalar(select(func.max(Activation.id)).where(Activation.place_id == place_id)) or 0
 
 
 class Waiting(NamedTuple):
-    """Somebody without an account; until when the code serves that was issued for them, and by what it left."""
+    """A person without an account, with the expiry and channel of their current code, if any."""
 
     person_id: int
     name: str
@@ -49,15 +49,15 @@ class Waiting(NamedTuple):
     slip_until: datetime | None
     channel: str = ""
     undelivered: bool = False
-    """The last message with a code did not arrive."""
+    """Whether a recent code message was undeliverable."""
 
 
 def officials(
     path: str, now: datetime, limit: int | None = None, *, among: Sequence[int] | None = None
 ) -> list[Waiting]:
-    """Who holds a role in a place or below it and has no account yet: each once, with their first role.
+    """Return the role holders without an account in or below the area at `path`, each once with their first role.
 
-    `among`: of these people only.
+    `among` restricts the result to these person ids.
     """
     query = (
         select(
@@ -85,7 +85,7 @@ def officials(
 
 
 def officials_without_code(path: str, now: datetime) -> int:
-    """How many of `officials` have no code in force."""
+    """Return how many role holders in or below the area have neither an account nor a valid code."""
     query = (
         select(func.count(RoleHolding.person_id.distinct()))
         .join(Place, Place.id == RoleHolding.place_id)
@@ -105,9 +105,9 @@ def residents(
     by_message: bool = False,
     among: Sequence[int] | None = None,
 ) -> list[Waiting]:
-    """Who stands on a community's roll without an account, a role or a code in force; the first ones.
+    """Return up to `limit` residents of a community without an account, role or valid code, in door-to-door order.
 
-    `by_message`: only those whom a message can reach. `among`: of these people only.
+    `by_message` keeps only those reachable by message; `among` only these person ids.
     """
     query = (
         _residents(now, Person.id, Person.public_name, RollEntry.household, Place.name, RollEntry.grid_id)
@@ -122,9 +122,8 @@ def residents(
 
 
 class Count(NamedTuple):
-    """Residents of a roll without an account: how many, and how many of them have a code in force.
-
-    Of the others: whom a message can reach, and whom the last one did not.
+    """Residents without an account: all, those with a valid code, and of the rest the reachable and the
+    undeliverable.
     """
 
     waiting: int
@@ -134,7 +133,7 @@ class Count(NamedTuple):
 
 
 def resident_count(place_id: int, now: datetime) -> Count:
-    """How many stand on a roll without an account."""
+    """Count a community's residents without an account, by activation status."""
     none = Activation.id.is_(None)
     query = _residents(
         now,
@@ -147,14 +146,14 @@ def resident_count(place_id: int, now: datetime) -> Count:
 
 
 def open_channels() -> list[str]:
-    """By what codes can leave here, the surest first."""
+    """Return the configured channels that reach individuals, in order of preference."""
     return [channel for channel in ADDRESSES if channel in current_app.extensions["settings"].channels]
 
 
 def reached_by(person_ids: Sequence[int], among: Collection[str] | None = None) -> dict[int, str]:
-    """The channel that brings a code to each of these people, where one is open: a statement for each 500.
+    """Return the preferred channel by person id, omitting unreachable people; one query per 500.
 
-    `among`: other channels too, for what is no secret.
+    `among` lists the channels to consider, by default those private enough for codes.
     """
     channels = [channel for channel in open_channels() if channel in (among or rules.CODES_GO_BY)]
     kinds = [ADDRESSES[channel] for channel in channels]
@@ -173,34 +172,34 @@ def reached_by(person_ids: Sequence[int], among: Collection[str] | None = None) 
 
 
 def last_code(person_id: int) -> Activation | None:
-    """The newest code of somebody."""
+    """Return a person's newest activation, or None."""
     query = select(Activation).where(Activation.person_id == person_id).order_by(Activation.id.desc())
     return db.session.scalar(query.limit(1))
 
 
 def an_address(kinds: Sequence[str]) -> ColumnElement[bool]:
-    """That a secret is one of these addresses, and known."""
+    """Return the condition that a `PersonSecret` is a stored address of one of these kinds."""
     return and_(PersonSecret.kind.in_(kinds), PersonSecret.ciphertext.is_not(None))
 
 
 def _can_reach(now: datetime) -> ColumnElement[bool]:
-    """A message can bring this person a code, and the last one did not fail to."""
+    """Return the condition that a person has an address for codes and no recent delivery failure."""
     kinds = [ADDRESSES[channel] for channel in open_channels() if channel in rules.CODES_GO_BY]
     address = select(PersonSecret.id).where(PersonSecret.person_id == Person.id, an_address(kinds))
     return and_(address.exists(), ~_undelivered(now))
 
 
 def _undelivered(now: datetime) -> ColumnElement[bool]:
-    """A message with a code did not reach this person lately."""
+    """Return the condition that a code message to the person recently failed."""
     other = get_alias(Activation, "undelivered")
     query = select(other.id).where(other.person_id == Person.id, other.undelivered_at > now - LIFE)
     return query.exists()
 
 
 def _residents(now: datetime, *columns):  # type: ignore[no-untyped-def]
-    """People on a roll without an account and without a role, whose slips come with their office."""
+    """Select `columns` for residents without an account or a role; role holders get their slips separately."""
     offices = select(RoleHolding.id).where(RoleHolding.person_id == RollEntry.person_id, _not_over(now))
-    # Account and slip hang on the entry: else PostgreSQL expects few without them, and begins with all people.
+    # Correlate on the roll entry; otherwise PostgreSQL underestimates the result and scans all people.
     account = select(Account.person_id).where(Account.person_id == RollEntry.person_id, ~without_account())
     return (
         select(*columns)
@@ -212,7 +211,7 @@ def _residents(now: datetime, *columns):  # type: ignore[no-untyped-def]
 
 
 def ties(person_ids: Sequence[int], now: datetime) -> dict[int, Ties]:
-    """Where each of these people holds a role, and on whose roll they stand: two statements for each 500."""
+    """Return the area paths of each person's current or future roles and of their roll, by id; two queries per 500."""
     roles: dict[int, list[str]] = {person_id: [] for person_id in person_ids}
     rolls: dict[int, str] = {}
     for start in range(0, len(person_ids), 500):
@@ -231,7 +230,9 @@ def ties(person_ids: Sequence[int], now: datetime) -> dict[int, Ties]:
 
 
 def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) -> set[int]:
-    """Whom of these people a worker or an administrator of the place of `path` may let into their account."""
+    """Return those of the people whose account access `by` may restore, as a worker or administrator of the area at
+    `path`.
+    """
     if by.holds(frozenset({"admin"}), queries.list_ancestor_paths(path)[0]):
         return set(person_ids)
     return {
@@ -242,19 +243,23 @@ def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) ->
 
 
 def in_office_beyond(by: Actor, path: str, person_ids: Sequence[int], now: datetime) -> set[int]:
-    """Whom of these people on the roll of `path`, or coming onto it, `by` may not help because of their office."""
+    """Return those of the people, on or joining the roll at `path`, whom `by` may not help because of a role they
+    hold.
+    """
     every = ties(person_ids, now).items()
     return {one for one, theirs in every if not may_help(by, path, Ties(theirs.roles, path))}
 
 
 def administered(by: Actor, person_id: int) -> bool:
-    """Whether `by` administers every place where somebody ever was; the district, of who was nowhere."""
+    """Return whether `by` administers every area where the person was ever on a roll or held a role (if none, the
+    district).
+    """
     places = ever_at(person_id) or db.session.scalars(select(Place).where(Place.parent_id.is_(None)))
     return all(by.holds(frozenset({"admin"}), place.path) for place in places)
 
 
 def ever_at(person_id: int) -> Sequence[Place]:
-    """The places where somebody ever stood on the roll or held a role."""
+    """Return the areas where a person was ever on the roll or held a role."""
     places = union(
         *(select(one.place_id).where(one.person_id == person_id) for one in (RollEntry, RoleHolding))
     )
@@ -262,7 +267,7 @@ def ever_at(person_id: int) -> Sequence[Place]:
 
 
 def of_tokens(tokens: Sequence[str]) -> dict[int, str]:
-    """These tokens by their person."""
+    """Return the known person tokens among `tokens`, keyed by person id."""
     return {
         row[0]: row[1]
         for row in db.session.execute(select(Person.id, Person.token).where(Person.token.in_(tokens)))
@@ -270,14 +275,14 @@ def of_tokens(tokens: Sequence[str]) -> dict[int, str]:
 
 
 def own_officials(by: Actor, path: str, now: datetime) -> list[Waiting]:
-    """Those of `officials` whom `by` may help."""
+    """Return the role holders without an account in or below the area whom `by` may help."""
     every = officials(path, now)
     helped = helped_by(by, path, [one.person_id for one in every], now)
     return [one for one in every if one.person_id in helped]
 
 
 def without_account() -> ColumnElement[bool]:
-    """Nobody can sign in as this person: there is no account, or it never had a password."""
+    """Return the condition that a person has no account, or an open one without a password."""
     return or_(Account.person_id.is_(None), and_(Account.password_hash == "", Account.closed_at.is_(None)))
 
 
@@ -291,14 +296,14 @@ def _slip(now: datetime, of: InstrumentedAttribute[int] = Person.id) -> ColumnEl
 
 
 class Found(NamedTuple):
-    """Where somebody is to be found: by their office, else by their home."""
+    """Where to deliver a slip: a role and its area's name, or no role and a household."""
 
     role: str
     where: str
 
 
 def whereabouts(person_ids: Sequence[int], now: datetime) -> dict[int, Found]:
-    """To whom a slip is brought: two statements for each 500."""
+    """Return where to deliver each person's slip, by id, preferring their role to their home; two queries per 500."""
     found: dict[int, Found] = {}
     for start in range(0, len(person_ids), 500):
         some = person_ids[start : start + 500]
@@ -321,7 +326,7 @@ def _not_over(now: datetime) -> ColumnElement[bool]:
 
 
 def logins(person_ids: Sequence[int]) -> dict[int, str]:
-    """The account's name of each of these people who can sign in already, one statement for each 500."""
+    """Return logins by person id for those who have a password; one query per 500."""
     found: dict[int, str] = {}
     for start in range(0, len(person_ids), 500):
         query = select(Account.person_id, Account.login).where(
@@ -332,6 +337,6 @@ def logins(person_ids: Sequence[int]) -> dict[int, str]:
 
 
 def without_password(person_ids: Sequence[int]) -> list[int]:
-    """Who of these people cannot sign in yet, in the same order."""
+    """Return those of the people who cannot sign in yet, in the given order."""
     there = logins(person_ids)
     return [person_id for person_id in person_ids if person_id not in there]

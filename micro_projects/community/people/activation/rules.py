@@ -1,4 +1,4 @@
-"""What an activation code is, how long it serves, and when it is refused: pure."""
+"""Pure rules for activation codes: format, lifetime and limits."""
 
 from __future__ import annotations
 
@@ -11,27 +11,27 @@ from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_, Refusal, require
 
 LENGTH, GROUP = 12, 4
-"""Three groups of four; 54.8 random bits and the check."""
+"""Three groups of four characters: 54.8 random bits and a check character."""
 LIFE = timedelta(days=30)
 ASKED_LIFE = timedelta(hours=1)
-"""Of a code that somebody asked for themselves and waits for."""
+"""Lifetime of a code requested through self-service."""
 ADDRESSES = {"sms": "phone", "mail": "mail", "wecom": "wecom"}
-"""The channels that reach one person, the surest first, and under which secret each one's address is kept."""
+"""The `PersonSecret` kind that holds each personal channel's address, in order of preference."""
 CODES_GO_BY = frozenset({"sms", "mail", "wecom"})
-"""Those whose messages only that person reads: a code leaves by no other. They come first above."""
+"""Channels private enough for codes; they must come first in `ADDRESSES`."""
 TICKET_LIFE = timedelta(minutes=30)
-"""From the code being typed to the password being chosen."""
+"""Time allowed between entering the code and choosing the password."""
 TRIES, ALL_TRIES = 10, 2_000
-"""Wrong codes within `community.people.rules.WINDOW` from one address, from everywhere.
+"""Wrong codes allowed per `community.people.rules.WINDOW`: from one IP address, and in total.
 
-A month of that, with ten thousand codes in force, hits one of them once in half a million times.
+A month of guessing at that rate against ten thousand valid codes succeeds once in half a million.
 """
 AT_ONCE = 100
-"""Codes sent in one act, which holds the write lock for some 30 ms."""
+"""Codes sent per transaction, which holds the write lock for about 30 ms."""
 MOST = 200
-"""Slips in one file: what can be cut and handed out in a morning, and printed again when it jams."""
+"""Slips per PDF: about what one person can cut and hand out in a morning."""
 NAMED = 500
-"""People in office that a page lists by name; its buttons serve all."""
+"""Maximum role holders listed by name on the page; its buttons still cover all."""
 
 MISTYPED = Refusal(
     "activation_mistyped",
@@ -96,7 +96,7 @@ _LOGIN = re.compile(r"[^\W_][\w.@+\-]{1,79}")
 
 
 class Code(Protocol):
-    """What is known of a code that was found."""
+    """The validity fields of a stored activation code."""
 
     @property
     def expires_at(self) -> datetime: ...
@@ -107,21 +107,21 @@ class Code(Protocol):
 
 
 def require_typed(typed: str) -> str:
-    """The plain code; refused when it was mistyped, without anything being looked up."""
+    """Return a typed code normalised. Raises `Refused` (422) if its length or check character is wrong."""
     code = base32.normalize_code(typed)
     require(base32.is_valid_code(code, LENGTH), MISTYPED)
     return code
 
 
 def require_in_force(code: Code, now: datetime) -> None:
-    """Good once, until it expires or another takes its place."""
+    """Raise `Refused` if the activation code is used, cancelled or expired."""
     require(code.used_at is None, USED)
     require(code.ended_at is None, ENDED)
     require(now < code.expires_at, EXPIRED)
 
 
 def require_login(login: str) -> str:
-    """An account name that can be typed again, in small letters."""
+    """Return a login normalised to lower case. Raises `Refused` (422) if its format is invalid."""
     plain = typed_login(login)
     require(_LOGIN.fullmatch(plain), LOGIN_WRONG)
     return plain

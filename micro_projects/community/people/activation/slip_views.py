@@ -1,4 +1,4 @@
-"""Who has no account yet, and one press that sends them their codes or prints their slips."""
+"""Staff views for printing activation slips and sending codes."""
 
 from __future__ import annotations
 
@@ -26,14 +26,16 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @bp.get("/people/<place>/slips")
 @allow("people.print_slips")
 def slips(place: str) -> Any:
-    """Who has no account yet: those in office by name, residents counted."""
+    """Show who has no account yet: role holders by name, residents as counts."""
     return _page(_mine(place))
 
 
 @bp.post("/people/<place>/slips")
 @allow("people.print_slips")
 def print_slips(place: str) -> Any:
-    """Their slips: the file is the answer, once, and is kept nowhere."""
+    """Issue codes for the next batch of role holders or residents, and return their slips as a PDF that is not
+    stored.
+    """
     where, form = _mine(place), PrintSlips()
     try:
         require(form.seen.data == str(codes.newest(where.id)), code_rules.SLIPS_AGAIN)
@@ -51,14 +53,14 @@ def print_slips(place: str) -> Any:
 @bp.post("/people/<place>/slips/<token>")
 @allow("people.print_slips")
 def print_slip(place: str, token: str) -> Any:
-    """One slip for somebody who came to the counter with their document; an earlier one ends."""
+    """Issue a code to one person at the service counter, cancelling any earlier one, and return the slip as a PDF."""
     return printed(_mine(place), [queries.by_token(token).id])
 
 
 @bp.post("/people/<place>/codes")
 @allow("people.print_slips")
 def send_codes(place: str) -> Any:
-    """Their codes, to everybody whom a message can reach; a long roll in several acts: others get in between."""
+    """Send codes to all reachable residents or role holders, in several short transactions."""
     where, form = _mine(place), PrintSlips()
     sent = 0
     try:
@@ -80,7 +82,7 @@ def send_codes(place: str) -> Any:
 @bp.post("/people/<place>/codes/<token>")
 @allow("people.print_slips")
 def send_code(place: str, token: str) -> Any:
-    """A code for somebody at the counter or on the telephone, at once; an earlier one ends."""
+    """Send a code immediately to one waiting person, cancelling any earlier one."""
     where, person = _mine(place), queries.by_token(token)
     with begin_form_write() as at:
         message_actions.send(get_actor(), where, [person.id], at, waited_for=True)
@@ -90,7 +92,7 @@ def send_code(place: str, token: str) -> Any:
 @bp.get("/people/<place>/codes/<token>")
 @allow("people.print_slips")
 def sent_code(place: str, token: str) -> Any:
-    """What became of the message; a slip when it does not arrive."""
+    """Show the delivery status of a person's latest code, and offer a slip if it failed."""
     where, person = _mine(place), queries.by_token(token)
     actions.require_help(get_actor(), where, [person.id], now())
     return render_template(
@@ -103,7 +105,9 @@ def sent_code(place: str, token: str) -> Any:
 
 
 def printed(place: Place, person_ids: Sequence[int]) -> Response:
-    """Draw codes, print them, put them in force, send the file. Typesetting is slow: it is done before the act."""
+    """Issue codes for these people and return their slips as a PDF response, rendered before the write lock is
+    taken.
+    """
     require(person_ids, code_rules.NO_SLIPS)
     drawn = actions.draw(person_ids)
     actions.require_help(get_actor(), place, drawn, now())

@@ -1,4 +1,4 @@
-"""Getting into one's account with a slip: the code, then name and password, then what the account is called."""
+"""Account activation views: enter the code, choose a login and password, see the confirmation."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ from micro_projects.web.errors import format_refusal
 from micro_projects.web.transactions import begin_attempt, begin_write
 
 TICKET = "activating"
-"""In the session: the slip whose code was typed, and when."""
+"""Session key for the id of the entered activation code and the time of entry."""
 
 
 @bp.route("/activate", methods=["GET", "POST"])
 @allow("people.activate")
 def activate() -> Any:
-    """The code of the slip."""
+    """Ask for a code; continue to the password page, or show the request's status if it is a tracking code."""
     form = ActivationCode()
     status = 422 if form.is_submitted() else 200
     if form.validate_on_submit():
@@ -44,13 +44,17 @@ def activate() -> Any:
             form.code.errors, status = [format_refusal(refused)], refused.refusal.status
         else:
             session.clear()
-            session[TICKET] = [slip.id, max(now(), slip.issued_at).isoformat()]  # clocks of machines differ
+            # the servers' clocks may differ
+            session[TICKET] = [slip.id, max(now(), slip.issued_at).isoformat()]
             return redirect(url_for("people.choose_password"), 303)
     return render_template("community/people/activation/code.html", form=form), status
 
 
 def _typed(typed: str) -> Activation | PersonRequest:
-    """The slip of a typed code, in force, or the request it follows. Right ones go through, wrong ones are counted."""
+    """Return the valid activation or the tracked request for a typed code, else raise `Refused`.
+
+    Only wrong codes are rate-limited.
+    """
     code = code_rules.require_typed(typed)
     slip = codes.typed(code)
     if slip is None:
@@ -80,7 +84,7 @@ def _wrong(address: str) -> Refused:
 @bp.route("/activate/password", methods=["GET", "POST"])
 @allow("people.activate")
 def choose_password() -> Any:
-    """The account's name, where there is none yet, and the password."""
+    """Let the holder of a just-entered code choose a password, and a login if the account is new."""
     slip = _ticket()
     origin = queries.vault().index("origin", request.remote_addr or "").hex()[:16]
 
@@ -92,10 +96,13 @@ def choose_password() -> Any:
 
 
 def _ticket() -> Activation:
-    """The slip whose code was typed in this browser just now."""
+    """Return the activation whose code this session entered.
+
+    Raises `Refused` if that timed out or it is no longer valid.
+    """
     slip_id, since = session.get(TICKET) or (0, "")
     slip = require_found(db.session.get(Activation, slip_id), code_rules.TICKET_OVER)
-    typed = datetime.fromisoformat(since)  # a restored database gives the id again, to a later slip
+    typed = datetime.fromisoformat(since)  # a restored database may reuse the id for a later code
     require(slip.issued_at <= typed and now() - typed <= code_rules.TICKET_LIFE, code_rules.TICKET_OVER)
     code_rules.require_in_force(slip, now())
     return slip
@@ -104,6 +111,6 @@ def _ticket() -> Activation:
 @bp.get("/activate/done")
 @allow("people.account")
 def activated() -> Any:
-    """What the account is called, to be written down; then to what one came for."""
+    """Show the newly activated user their login, to write down."""
     login = db.session.get_one(Account, get_actor().id).login
     return render_template("community/people/activation/done.html", login=login)

@@ -1,1 +1,4 @@
-"""What is kept about a person, and for how long."""
+"""Personal data retention and erasure, and account closure.
+
+Start with `rules.py` for the retention periods, then `actions.py`.
+"""

@@ -1,4 +1,4 @@
-"""What somebody takes away of what is known about them, and what goes by itself."""
+"""Delete contact details, close accounts and erase personal data."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from micro_projects.web.access import permit
 
 
 def forget_contacts(by: Actor, now: datetime) -> None:
-    """One's telephone, address and where messages go."""
+    """Delete the actor's phone number and other contact details. Raises `Refused` if they hold a role."""
     permit(by, "people.forget_contacts", 0, "")
     require(not by.bound_by, rules.HOLDS_OFFICE)
     _forget(by.id, rules.CONTACTS)
@@ -33,7 +33,10 @@ def forget_contacts(by: Actor, now: datetime) -> None:
 
 
 def close_account(by: Actor, now: datetime) -> None:
-    """No password opens it any more, as before the first code; the place on the roll is the community's, and stays."""
+    """Close the actor's account and delete their contacts; the roll entry stays.
+
+    Raises `Refused` if they hold a role.
+    """
     permit(by, "people.close_account", 0, "")
     require(not by.bound_by, rules.HOLDS_OFFICE)
     _close(by.id, now)
@@ -41,20 +44,25 @@ def close_account(by: Actor, now: datetime) -> None:
 
 
 def close_account_for(by: Actor, place: Place, person_id: int, now: datetime) -> None:
-    """The same for somebody who died or left, by an administrator of all places where they lived or held a role."""
+    """Close the account of someone who died or left, as an administrator.
+
+    See `require_closable` for the conditions.
+    """
     require_closable(by, place, person_id, now)
     let_go(by, place, person_id, now)
 
 
 def require_closable(by: Actor, place: Place, person_id: int, now: datetime) -> None:
-    """Asked by the act, and by the page before it shows whose account it is."""
+    """Raise `Refused` unless `by` administers all of the person's past areas and the person has no roll entry or
+    role.
+    """
     permit(by, "people.close_account_for", place.id, place.path)
     require(administered(by, person_id), rules.NOT_OF_HERE)
     require(is_gone(person_id, now), rules.STILL_HERE)
 
 
 def let_go(by: Actor, place: Place, person_id: int, now: datetime) -> None:
-    """What `close_account_for` does; taking the dead off the roll does it too."""
+    """Close someone's account and audit it, without checks; also used when the deceased are removed from the roll."""
     _close(person_id, now)
     journal.write_audit_entry(
         by, "people.close_account_for", None, now, on_behalf_of=person_id, place=place.id
@@ -70,7 +78,7 @@ def _close(person_id: int, now: datetime) -> None:
 
 
 def forget_person(by: Actor, person_id: int, now: datetime) -> None:
-    """The key to everything secret about somebody, their household and account: the name that others read stays."""
+    """Erase a person's data key, encrypted fields, demographics and login. Only the public name remains."""
     permit(by, "people.forget_person", 0, "")
     key = db.session.get_one(PersonKey, person_id)
     key.wrapped, key.destroyed_at = None, now

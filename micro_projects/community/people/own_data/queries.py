@@ -1,4 +1,4 @@
-"""Whose name nobody needs any more."""
+"""Queries for people whose personal data can be erased."""
 
 from __future__ import annotations
 
@@ -17,19 +17,21 @@ from micro_projects.extensions import db
 
 
 def is_gone(person_id: int, now: datetime) -> bool:
-    """Whether somebody stands on no roll and has no term, running or to come."""
+    """Return whether a person is on no roll and has no current or future role."""
     return ties([person_id], now)[person_id] == Ties((), None)
 
 
 def was_closed(person_id: int) -> bool:
-    """Whether somebody ever closed their account, or it was closed for them."""
+    """Return whether a person's account was ever closed, by them or on their behalf."""
     own = (JournalEntry.person_id == person_id, JournalEntry.act == "people.close_account")
     for_them = (JournalEntry.on_behalf_of == person_id, JournalEntry.act == "people.close_account_for")
     return bool(db.session.scalar(select(exists().where(*own) | exists().where(*for_them))))
 
 
 def select_forgotten(left: Moment, on: Day) -> Select[int, datetime | None]:
-    """Who left the last roll by `left`, held no office on a day or since, and has no open account; since when."""
+    """Select (person id, removal time) for those who left their last roll by `left`, had no role after `on` and
+    have no active account.
+    """
     entry, other = aliased(RollEntry), aliased(RollEntry)
     later = exists().where(
         other.person_id == entry.person_id,
@@ -43,7 +45,7 @@ def select_forgotten(left: Moment, on: Day) -> Select[int, datetime | None]:
 
 
 def select_forgotten_staff(on: Day) -> Select[int]:
-    """The same of who never stood on a roll: their last term ended by a day."""
+    """Select the ids of people never on a roll whose last role ended by `on` and who have no active account."""
     term = aliased(RoleHolding)
     listed = exists().where(RollEntry.person_id == PersonKey.person_id)
     ended = select(PersonKey.person_id).join(term, term.person_id == PersonKey.person_id)

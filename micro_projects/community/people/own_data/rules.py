@@ -1,4 +1,4 @@
-"""How long what is known of somebody is kept, and who may take it away."""
+"""Retention periods for personal data, and the errors of erasure."""
 
 from __future__ import annotations
 
@@ -8,14 +8,17 @@ from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.kernel.refusal import N_, Refusal
 
 KEPT = timedelta(days=3 * 365 + 1)
-"""Three full years, a leap day in them or not, after the last roll and office.
+"""Retention after the last roll entry or role: three full years, including a leap day.
 
-Objections, accounts and audits of a year they took part in are over by then.
+By then the objections, accounts and audits of the person's last cycle are finished.
 """
 FIRMS_LONGER = timedelta(days=3 * 365 + 1)
-"""Who spoke for a firm has the key to its bank account, and retention is paid after a warranty of up to five years."""
+"""Extra retention for contractors' representatives.
+
+Their key protects the bank account, and retention money is paid after a warranty of up to five years.
+"""
 CONTACTS = (*ADDRESSES.values(), "address")
-"""What one is reached by: nobody but oneself needs it."""
+"""The contact fields, which a person may delete."""
 HOLDS_OFFICE = Refusal(
     "holds_office",
     N_("您现在担任职务，办公要找得到您。"),

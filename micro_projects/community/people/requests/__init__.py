@@ -1,1 +1,4 @@
-"""What people ask the counter to confirm: that they live here, a new password, telephone, name or household."""
+"""Residents' self-service requests: registration, password recovery, and changes of phone, name or household.
+
+Most need staff to check the person's identity. Start with `actions.py`.
+"""

@@ -39,7 +39,10 @@ LAPSED = N_(
 
 
 def send_code(by: Actor, person_id: int, said: Newcomer, now: datetime) -> None:
-    """Whom the roll confirms shows that the telephone is theirs: by the code that is sent there."""
+    """Send an activation code to the registered address of a resident whose details match the roll.
+
+    Raises `Refused` if they no longer match.
+    """
     permit(by, "people.register", 0, "")
     entry = queries.entry_of(person_id)
     require(entry and requests.confirmed_by_roll(said, now) == person_id, code_rules.TICKET_OVER)
@@ -48,9 +51,9 @@ def send_code(by: Actor, person_id: int, said: Newcomer, now: datetime) -> None:
 
 
 def ask(by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datetime, code: str = "") -> str:
-    """Ask the counter of a community. The plain code by which somebody without an account follows it, else empty.
+    """File a request for a community's staff; return its tracking code, or "" if the requester is signed in.
 
-    With a `code` that follows a request already, nothing is asked again.
+    Idempotent for a `code` that already tracks a request. Raises `Refused` (503) if too many requests are pending.
     """
     permit(by, "people.ask_counter", place.id, place.path)
     if code and requests.by_mac(codes.mac(code)):
@@ -77,7 +80,10 @@ def ask(by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datet
 
 
 def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
-    """Refuse what `by` cannot confirm: asked by the act, and by the page before it offers the button."""
+    """Raise `Refused` if `by` cannot confirm the request.
+
+    The page also uses this to decide whether to offer the button.
+    """
     permit(by, "people.decide_request", place.id, place.path)
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
@@ -95,7 +101,7 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
 
 
 def confirm(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
-    """A worker saw the document, or knows that they live here: what was asked is done."""
+    """Confirm a request after checking the person's identity, and apply the registration or correction."""
     require_confirmable(by, place, request, now)
     typed = requests.typed(request)
     if request.kind == "register":
@@ -118,7 +124,7 @@ def _details(typed: Mapping[str, str]) -> Details:
 
 
 def _admit(by: Actor, place: Place, request: PersonRequest, typed: Mapping[str, str], now: datetime) -> None:
-    """On the roll, as they said; the code in their hands opens the account."""
+    """Add or update the requester's roll entry, and turn their tracking code into an activation code."""
     said = _details(typed)
     person_id = requests.whose(request)
     entry = queries.entry_of(person_id) if person_id else None
@@ -132,7 +138,7 @@ def _admit(by: Actor, place: Place, request: PersonRequest, typed: Mapping[str, 
 
 
 def refuse(by: Actor, place: Place, request: PersonRequest, reason: str, now: datetime) -> None:
-    """It is not done, for a reason that the person reads."""
+    """Reject a request with a reason that the requester can read, and notify them if they have an account."""
     permit(by, "people.decide_request", place.id, place.path)
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
@@ -146,7 +152,7 @@ def refuse(by: Actor, place: Place, request: PersonRequest, reason: str, now: da
 
 
 def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
-    """Nobody decided for long: what was typed is not kept."""
+    """Expire an undecided request, deleting its data and notifying the requester if they have an account."""
     permit(by, "people.lapse_request", request.place_id, "")
     require(request.decided_at is None, request_rules.DECIDED)
     _decide(by, request, "lapsed", None, now)
@@ -172,12 +178,12 @@ def _decide(by: Actor, request: PersonRequest, outcome: str, reason: str | None,
 
 
 def require_own_number(by: Actor, national_id: str) -> None:
-    """Refuse who does not know the identity number of the account."""
+    """Raise `Refused` (422) unless `national_id` is the actor's own ID number."""
     require(queries.person_with("national_id", national_id) == by.id, request_rules.NOT_CONFIRMED)
 
 
 def send_phone_code(by: Actor, national_id: str, phone: str, now: datetime, code: str = "") -> str:
-    """A new telephone shows by a code that it is theirs, before anything else is sent there; the plain code."""
+    """Check the actor's ID number, send a verification code to their new phone, and return the code."""
     permit(by, "people.change_phone", 0, "")
     require_own_number(by, national_id)
     code = code or f"{secrets.randbelow(1_000_000):06d}"
@@ -187,14 +193,14 @@ def send_phone_code(by: Actor, national_id: str, phone: str, now: datetime, code
 
 
 def change_phone(by: Actor, national_id: str, phone: str, now: datetime) -> None:
-    """A new telephone of one's own: the identity number confirms it."""
+    """Change the actor's phone number after checking their ID number."""
     permit(by, "people.change_phone", 0, "")
     require_own_number(by, national_id)
     take_phone(by, phone, now)
 
 
 def take_phone(by: Actor, phone: str, now: datetime) -> None:
-    """It is confirmed, and written."""
+    """Store the actor's new, already verified phone number and audit the change."""
     permit(by, "people.change_phone", 0, "")
     resident_actions.write_phone(by.id, phone, now)
     journal.write_audit_entry(by, "people.change_phone", None, now)

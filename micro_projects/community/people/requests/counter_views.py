@@ -1,4 +1,4 @@
-"""What waits at a community's counter: confirmed in one press, or refused with a reason."""
+"""Staff views for confirming or rejecting residents' requests."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.web.form_handling import handle_form
 @bp.get("/c/<place>/requests")
 @allow("people.decide_request")
 def person_requests(place: str) -> Any:
-    """Everybody who waits, oldest first."""
+    """List a community's pending requests, oldest first."""
     community = _mine(place)
     waiting = [(one, requests.typed(one)) for one in requests.waiting(community.id)]
     names = queries.names([one.person_id for one, _ in waiting if one.person_id])
@@ -42,7 +42,7 @@ def person_requests(place: str) -> Any:
 @bp.get("/c/<place>/requests/<token>")
 @allow("people.decide_request")
 def person_request(place: str, token: str) -> Any:
-    """One of them: what was typed, beside what this community's roll says."""
+    """Show one request beside the person's current roll entry."""
     community = _mine(place)
     return _page(community, requests.request_(token, community.id), RefuseRequest())
 
@@ -72,7 +72,7 @@ def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[s
 
 
 def _why_not(place: Place, asked: PersonRequest) -> list[str]:
-    """Why the reader cannot confirm it; nothing when they can."""
+    """Return the reason why the current user cannot confirm the request, as display lines; empty if they can."""
     try:
         asking.require_confirmable(get_actor(), place, asked, now())
     except Refused as refused:
@@ -83,7 +83,7 @@ def _why_not(place: Place, asked: PersonRequest) -> list[str]:
 @bp.post("/c/<place>/requests/<token>/confirm")
 @allow("people.decide_request")
 def confirm_request(place: str, token: str) -> Any:
-    """Yes."""
+    """Confirm a resident's request and return to the list."""
     community = _mine(place)
     return handle_form(
         None,
@@ -101,7 +101,7 @@ def confirm_request(place: str, token: str) -> Any:
 @bp.post("/c/<place>/requests/<token>/refuse")
 @allow("people.decide_request")
 def refuse_request(place: str, token: str) -> Any:
-    """No, and why."""
+    """Reject a resident's request with a reason and return to the list."""
     community, form = _mine(place), RefuseRequest()
     return handle_form(
         form,

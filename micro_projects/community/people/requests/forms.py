@@ -1,4 +1,4 @@
-"""Forms in which people say who they are; what is typed is read as a table's cells are."""
+"""Forms for self-service requests. Input is parsed with the same cell types as imports."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _TEL = {"autocomplete": "tel", "inputmode": "tel"}
 
 
 class WhoIAm(Form):
-    """As the identity card says."""
+    """Form for the name, ID number and phone of someone registering or recovering an account."""
 
     name = StringField(
         _l("姓名"), [required(), at_most(40), Reads(kinds.NAME)], render_kw={"autocomplete": "name"}
@@ -27,7 +27,7 @@ class WhoIAm(Form):
 
 
 class WhereILive(Form):
-    """For the counter, which confirms it."""
+    """Form for the community and household, for staff to confirm."""
 
     place = SelectField(_l("所在社区"), [required(_l("请选择社区。"))], choices=[])
     household = StringField(
@@ -39,7 +39,7 @@ class WhereILive(Form):
 
 
 class NewPhone(Form):
-    """A new telephone of one's own, confirmed by the identity number."""
+    """Form for changing one's phone number, confirmed by the ID number."""
 
     phone = StringField(_l("新的手机号"), [required(), at_most(40), Reads(kinds.PHONE)], render_kw=_TEL)
     national_id = StringField(
@@ -49,7 +49,7 @@ class NewPhone(Form):
 
 
 class PhoneCode(Form):
-    """What was sent to the new telephone."""
+    """Form for the verification code sent to the new phone."""
 
     code = StringField(
         _l("短信里的 6 位数字"),
@@ -61,14 +61,14 @@ class PhoneCode(Form):
 
 
 class NewName(Form):
-    """The right name, for the counter."""
+    """Form for requesting a name correction."""
 
     name = StringField(_l("正确的姓名"), [required(), at_most(40), Reads(kinds.NAME)], render_kw=_OFF)
     submit = SubmitField(_l("请社区核对"))
 
 
 class NewHousehold(Form):
-    """Where one lives now, for the counter."""
+    """Form for requesting a change of household."""
 
     household = StringField(
         _l("现住楼栋和房号"), [required(), at_most(30), Reads(kinds.HOUSEHOLD)], render_kw=_OFF
@@ -77,7 +77,7 @@ class NewHousehold(Form):
 
 
 class RefuseRequest(Form):
-    """Why not."""
+    """Form for the reason for rejecting a request."""
 
     reason = StringField(_l("不予办理的原因（本人可见）"), [required(), at_most(200)])
     submit = SubmitField(_l("不予办理"))

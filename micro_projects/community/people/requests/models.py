@@ -1,4 +1,4 @@
-"""What people ask of the counter, until it is decided; what they typed is gone afterwards."""
+"""Residents' requests. The submitted data is deleted once a request is decided."""
 
 from datetime import datetime
 
@@ -11,7 +11,7 @@ from micro_projects.extensions import Base
 
 
 class PersonRequest(Base):
-    """One request (登记申请) that a worker confirms or refuses with the person's document on the table."""
+    """A request (登记申请) that staff confirm or reject after checking the person's identity document."""
 
     __tablename__ = "person_request"
     __table_args__ = (
@@ -25,17 +25,17 @@ class PersonRequest(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     token: Mapped[str] = mapped_column(unique=True)
-    """For addresses; random."""
+    """Random identifier for URLs."""
     mac: Mapped[bytes | None] = mapped_column(unique=True)
-    """Of the code by which somebody without an account follows it; once confirmed it opens their account."""
+    """Keyed hash of an anonymous requester's tracking code, which becomes their activation code on confirmation."""
     kind: Mapped[str]
     person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"), index=True)
-    """Who asks; None: not known yet."""
+    """The requester; None if they were not signed in."""
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
-    """The community whose counter decides."""
+    """The community whose staff decide it."""
     wrapped: Mapped[bytes | None]
     sealed: Mapped[bytes | None]
-    """What was typed, under a key of its own; both are gone once it is decided."""
+    """The submitted data, encrypted under the request's own key (`wrapped`); both are cleared on decision."""
     asked_at: Mapped[datetime]
     decided_at: Mapped[datetime | None]
     decided_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))

@@ -1,4 +1,4 @@
-"""What is written of oneself: a new telephone at once, a name or household through the counter."""
+"""Views for changing one's own details: the phone number directly, name and household by request."""
 
 from __future__ import annotations
 
@@ -32,13 +32,14 @@ from micro_projects.web.transactions import begin_attempt, begin_create, begin_w
 @bp.route("/account/phone", methods=["GET", "POST"])
 @allow("people.change_phone")
 def change_phone() -> Any:
-    """The identity number confirms who it is and, where SMS is set, a code that the telephone is theirs."""
+    """Change the user's phone number after checking their ID number and, if SMS is configured, a verification code."""
     form, by_code = NewPhone(), "sms" in codes.open_channels()
 
     def change(at: datetime, _counted: None) -> str:
         number, phone = form.national_id.data, form.phone.data
         press, before = first_press(at)
-        asking.require_own_number(get_actor(), number)  # which press it is, the browser says
+        # the client controls duplicate detection, so always check
+        asking.require_own_number(get_actor(), number)
         if not by_code:
             if before is None:
                 asking.change_phone(get_actor(), number, phone, at)
@@ -60,7 +61,7 @@ def change_phone() -> Any:
 @bp.route("/account/phone/code", methods=["GET", "POST"])
 @allow("people.change_phone")
 def confirm_phone() -> Any:
-    """What the message said, typed where it was asked for."""
+    """Check the SMS verification code and store the new phone number."""
     here, form = url_for("people.confirm_phone"), PhoneCode()
     sent = read_secret(here, now(), rules.PHONE_CODE_LIFE)
     if sent is None:
@@ -79,7 +80,7 @@ def confirm_phone() -> Any:
 
 
 def _count(what: str) -> None:
-    """Every try counts, right or wrong."""
+    """Record the user's attempt at `what`, right or wrong. Raises `Refused` (429) over the rate limit."""
     key = queries.vault().index("attempt", f"{what}|{get_actor().id}")
     with begin_attempt() as at:
         minutes = compute_wait_minutes(queries.attempts([key], at - WINDOW), at, rules.PER_NUMBER)
@@ -90,14 +91,14 @@ def _count(what: str) -> None:
 @bp.route("/account/name", methods=["GET", "POST"])
 @allow("people.correct_own")
 def correct_name() -> Any:
-    """A name that was written wrong."""
+    """Show and process the form for requesting a name correction."""
     return _asked(NewName(), "name")
 
 
 @bp.route("/account/household", methods=["GET", "POST"])
 @allow("people.correct_own")
 def correct_household() -> Any:
-    """Another home in the same community."""
+    """Show and process the form for requesting a change of household within the community."""
     return _asked(NewHousehold(), "household")
 
 

@@ -1,4 +1,4 @@
-"""Requests that wait, what was typed in them, and whom the roll confirms."""
+"""Queries for residents' requests, and for matching self-service details against the roll."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ from micro_projects.kernel.refusal import require_found
 
 
 def confirmed_by_roll(said: Said, now: datetime) -> int | None:
-    """The resident whose identity number, name and telephone the roll holds exactly so, and who may be sent a code.
+    """Return the id of the resident whose ID number, name and phone all match and who may be sent a code, or None.
 
-    A match is no proof of identity. Role holders and accounts with two-step sign-in always go through staff.
+    A match does not prove identity. Role holders and accounts with two-step verification always go through staff.
     """
     person_id = queries.person_with("national_id", said.national_id)
     if (
@@ -42,19 +42,19 @@ def confirmed_by_roll(said: Said, now: datetime) -> int | None:
 
 
 def is_known(person_id: int, said: Said) -> bool:
-    """Whether name and telephone are those that are known of a person."""
+    """Return whether the given name and phone number match the person's stored ones."""
     name, phone = queries.secret(person_id, "name") or "", queries.secret(person_id, "phone") or ""
     same_phone = bool(phone_forms(phone) & phone_forms(said.phone))
     return same_phone and bare(name) == bare(said.name)
 
 
 def by_mac(mac: bytes) -> PersonRequest | None:
-    """The request that a code follows."""
+    """Return the request with this tracking code hash, or None."""
     return db.session.scalar(select(PersonRequest).where(PersonRequest.mac == mac))
 
 
 def waiting(place_id: int, limit: int = rules.MOST_WAITING) -> Sequence[PersonRequest]:
-    """A community's undecided requests, oldest first."""
+    """Return a community's pending requests, oldest first."""
     query = select(PersonRequest).where(
         PersonRequest.place_id == place_id, PersonRequest.decided_at.is_(None)
     )
@@ -62,13 +62,13 @@ def waiting(place_id: int, limit: int = rules.MOST_WAITING) -> Sequence[PersonRe
 
 
 def count(place_id: int) -> int:
-    """How many wait."""
+    """Return the number of a community's pending requests."""
     query = select(func.count()).where(PersonRequest.place_id == place_id, PersonRequest.decided_at.is_(None))
     return db.session.scalar(query) or 0
 
 
 class Counter(NamedTuple):
-    """A community where requests wait: how many, since when."""
+    """A community with the number of its pending requests and the time of the oldest."""
 
     code: str
     name: str
@@ -77,7 +77,7 @@ class Counter(NamedTuple):
 
 
 def counters(paths: Sequence[str]) -> list[Counter]:
-    """Where requests wait in or below these places: one statement."""
+    """Return the communities with pending requests in or below these area paths, in one query."""
     return [Counter(*row) for row in db.session.execute(*_counters(paths))] if paths else []
 
 
@@ -94,13 +94,13 @@ def _counters(below: Sequence[str]) -> Select[str, str, int, datetime]:
 
 
 def request_(token: str, place_id: int) -> PersonRequest:
-    """One request of a community; refused (404) when there is none."""
+    """Return a community's request by token. Raises `Refused` (404) if there is none."""
     query = select(PersonRequest).where(PersonRequest.token == token, PersonRequest.place_id == place_id)
     return require_found(db.session.scalar(query), rules.NO_REQUEST)
 
 
 def typed(request: PersonRequest) -> dict[str, str]:
-    """What was typed in it; nothing once it is decided."""
+    """Return a request's decrypted form data; empty once it is decided."""
     if request.wrapped is None or request.sealed is None:
         return {}
     found_: dict[str, str] = json.loads(queries.vault().open(request.wrapped, "request", request.sealed))
@@ -108,12 +108,12 @@ def typed(request: PersonRequest) -> dict[str, str]:
 
 
 def whose(request: PersonRequest) -> int | None:
-    """Who asks, if they are known: signed in, or by the identity number that they typed."""
+    """Return the requester's person id, from their account or the submitted ID number; None if unknown."""
     return request.person_id or queries.person_with("national_id", typed(request).get("national_id", ""))
 
 
 class Standing(NamedTuple):
-    """What is known of somebody who asks, for the worker who decides: telephone and name as they are now."""
+    """A requester's current details, shown to the staff who decide."""
 
     name: str
     phone: str
@@ -123,7 +123,7 @@ class Standing(NamedTuple):
 
 
 def standing(person_id: int) -> Standing:
-    """What the roll says of a person."""
+    """Return a person's decrypted name and phone, household, community and login; unknown values are ""."""
     mine, account = queries.my_entry(person_id), db.session.get(Account, person_id)
     return Standing(
         queries.secret(person_id, "name") or "",

@@ -35,13 +35,13 @@ from micro_projects.web.secret_flash import read_secret, store_secret
 from micro_projects.web.transactions import begin_attempt, begin_form_write
 
 SAID = "said_who"
-"""In the session: the token of what was typed, which waits encrypted on the server."""
+"""Session key for the token of the submitted details, which are stored encrypted on the server."""
 
 
 @bp.route("/register", methods=["GET", "POST"])
 @allow("people.register")
 def register() -> Any:
-    """Name, identity number, telephone: for who is new here, and for who forgot the password."""
+    """Start registration or password recovery: send a code if the details match the roll, else ask for an address."""
     form = WhoIAm()
     extra, status = [], 422 if form.is_submitted() else 200
     if form.validate_on_submit():
@@ -65,7 +65,10 @@ def register() -> Any:
 
 
 def _count(national_id: str, address: str) -> None:
-    """Every try counts, right or wrong: nobody goes through a list of people here."""
+    """Record a registration attempt, right or wrong, to prevent enumeration.
+
+    Raises `Refused` (429) over the rate limit.
+    """
     limits = {
         f"register|{address}": rules.TRIES,
         f"register-number|{national_id}": rules.PER_NUMBER,
@@ -94,9 +97,9 @@ def register_password() -> Any:
 @bp.route("/register/address", methods=["GET", "POST"])
 @allow("people.register")
 def register_address() -> Any:
-    """Everybody else says where they live, and the counter of that community looks at it.
+    """Ask for the user's address and file a request for that community's staff.
 
-    The code comes of this browser's token: a second press, for which it threw the first answer away, shows the same.
+    The tracking code is derived from the session's token, so a duplicate submission shows the same code.
     """
     secret = queries.vault().index("request-code", session.get(SAID, ""))
     code = base32.of_secret(secret, LENGTH)
@@ -144,7 +147,7 @@ def _received(code: str) -> str:
 @bp.get("/register/asked")
 @allow("people.register")
 def registered() -> Any:
-    """The code by which somebody follows what they just asked, for a quarter of an hour."""
+    """Show the tracking code of the request just filed; available for 15 minutes."""
     found = read_secret(url_for("people.registered"), now())
     if found is None:
         return redirect(url_for("people.register"), 303)

@@ -1,4 +1,4 @@
-"""What people may do by themselves, and what they ask of the counter: pure."""
+"""Limits and errors for self-service requests."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ KINDS = {
     "name": N_("更正姓名"),
     "household": N_("更改住址"),
 }
-"""What a request is about."""
+"""Labels of the request kinds."""
 
 TRIES, PER_NUMBER, ALL_TRIES = 10, 5, 300
-"""Within `community.people.rules.WINDOW`: from one address, about one identity number, from everywhere."""
+"""Attempts allowed per `community.people.rules.WINDOW`: per IP address, per ID number, and in total."""
 MOST_WAITING = 300
-"""Undecided requests of one community."""
+"""Maximum pending requests per community."""
 LAPSES = timedelta(days=60)
 
 TOO_MANY = Refusal(
@@ -62,7 +62,7 @@ BY_PHONE_ALONE = Refusal(
     N_("已经有一个姓名和电话相同的人，没有登记证件号码，看不出申请人是不是本人。"),
     N_("请本人带证件来，先列入名册或者补上号码（有任职的由管理员办理），再回来确认。"),
 )
-"""Name and telephone are known next door, and the code of a confirmed request opens the account."""
+"""Neighbours know a name and phone number, and a confirmed request's code would open the account."""
 SAY_WHY = Refusal("refuse_request_why", N_("请写明为什么不予办理。"), N_("本人会看到这句话。"), 422)
 SAME_AS_BEFORE = Refusal("nothing_new", N_("和现在登记的一样，没有要改的。"), N_("请核对后再交。"), 422)
 NOT_CONFIRMED = Refusal(
@@ -71,4 +71,4 @@ NOT_CONFIRMED = Refusal(
     N_("请核对号码；改不了的，带身份证到社区服务窗口。"),
     422,
 )
-"""Of somebody signed in, about themselves."""
+"""For signed-in users changing their own details."""

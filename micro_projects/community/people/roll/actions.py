@@ -1,4 +1,4 @@
-"""The roll: people put on it from a file, all lines or none; taken off it with a reason."""
+"""Remove residents from the roll, and create their accounts at the service counter."""
 
 from __future__ import annotations
 
@@ -23,9 +23,12 @@ from micro_projects.web.access import permit
 
 
 def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now: datetime) -> None:
-    """Take somebody off the roll, with a reason; the row stays. Of the dead who hold no office the account closes."""
+    """Mark a roll entry as removed, with a reason.
+
+    If the reason is death and the person has no role, also close their account.
+    """
     permit(by, "people.remove_from_roll", place.id, place.path)
-    if reason == rules.VOTE_JOINED:  # those words end a vote, which only joining does
+    if reason == rules.VOTE_JOINED:  # this reason cancels a vote, which only merging duplicates may do
         reason = REASONS[-1]
     changed = db.session.execute(
         update(RollEntry)
@@ -43,7 +46,10 @@ def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now
 def open_resident_account(
     by: Actor, place: Place, entry: RollEntry, login: str, password_hash: str, now: datetime
 ) -> Account:
-    """An account for a resident on the roll, at the counter, with their document on the table."""
+    """Create an account for a resident at the service counter.
+
+    Raises `Refused` if they have one or the login is taken.
+    """
     permit(by, "people.open_resident_account", place.id, place.path)
     require(entry.place_id == place.id and entry.removed_at is None, rules.NO_ENTRY)
     require(helped_by(by, place.path, [entry.person_id], now), rules.NOT_THEIR_ACCOUNT)

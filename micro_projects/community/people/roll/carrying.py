@@ -1,6 +1,6 @@
-"""Large rolls that somebody agreed to take over are carried on beside the clock; what a dead process left, too.
+"""Background thread that runs confirmed large roll imports and resumes interrupted ones.
 
-It takes minutes, and no other due work waits for it.
+An import takes minutes, so it runs beside the scheduler rather than as a job.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ SECONDS = 2
 
 
 def run(app: Flask, stop: Event) -> None:
-    """Look for them every few seconds until `stop` is set."""
+    """Poll for pending roll imports until `stop` is set."""
     while not stop.wait(SECONDS):
         try:
             carry_on(app)
@@ -42,18 +42,18 @@ def run(app: Flask, stop: Event) -> None:
 
 
 def purpose(place: Place) -> str:
-    """What a roll's file is kept for."""
+    """Return the purpose string that binds a pending roll file to its community."""
     return f"roll:{place.code}"
 
 
 def may_bring(by: Actor, renewal: Renewal) -> bool:
-    """Whether they keep the other rolls too, from which somebody comes."""
+    """Return whether `by` may remove residents from every other roll that the import would transfer people from."""
     places = {there.place.id: there.place for _line, there in renewal.arrivals}
     return all(may(by, "people.remove_from_roll", one.id, one.path) for one in places.values())
 
 
 def carry_on(app: Flask) -> int:
-    """Carry on every import that nobody is at; how many it were. Then files that waited too long are taken away."""
+    """Run every unclaimed roll import, delete expired pending files, and return the number of imports run."""
     done = 0
     with app.app_context():
         db.session.rollback()
@@ -66,13 +66,13 @@ def carry_on(app: Flask) -> int:
                 done += 1
                 _one(db.session.get_one(RollImport, key), place, by, chain)
         db.session.rollback()
-        with suppress(OSError):  # a folder that is away is swept when it is back
+        with suppress(OSError):  # an unavailable directory is swept later
             pending_files.sweep()
     return done
 
 
 def _one(one: RollImport, place: Place, by: Actor | None, chain: Chain) -> None:
-    """Without its file, or whoever agreed to it, it cannot be carried on: then it ends, and nothing of it is seen."""
+    """Run or resume one import. If its file or confirming user is missing, end it as aborted."""
     if not one.file or by is None:
         return chain.end(ROLL_BROKEN_OFF.code)
     file, leave, shown, in_force = one.file, one.leave, one.shown, one.in_force

@@ -1,7 +1,6 @@
-"""A large roll taken over by many short acts: written ahead, in force all at once, mended afterwards.
+"""Import a large roll in many short transactions: stage new entries, activate them at once, then update the others.
 
-Until all of it is written nobody is on the new roll. A process that dies in between is followed by another: what is
-written already is found again.
+Staged entries are invisible until all are written. If the process dies, another resumes from the staged entries.
 """
 
 from __future__ import annotations
@@ -30,25 +29,25 @@ from micro_projects.kernel.refusal import require
 from micro_projects.web.transactions import begin_write
 
 AT_ONCE = 1000
-"""So many changes are done in one act; more by a chain of acts."""
+"""Most changes applied in one transaction; larger imports are staged."""
 LOT = 100
-"""So many people are written in one act of the chain."""
+"""People written per transaction of a staged import."""
 ALONE = timedelta(minutes=3)
-"""A process that wrote nothing for so long has died."""
+"""Inactivity after which an import's process is presumed dead."""
 WAITING, LEFT = "正在导入 ", "没有导入"  # zh only
-"""Why an entry is not in force: with the import's code · for good."""
+"""`removed_reason` of staged entries (followed by the import's code), and of abandoned ones."""
 
 T = TypeVar("T")
 
 
 def is_large(found: Renewal) -> bool:
-    """Whether everybody else would wait for it, were it done in one act."""
+    """Return whether an import has too many changes for one transaction."""
     said = found.comparison
     return len(said.new) + len(said.gone) + len(said.changed) + len(said.older) > AT_ONCE
 
 
 def begin(by: Actor, place: Place, now: datetime, **agreed: object) -> RollImport:
-    """Note that a large roll is being taken over; one at a time in a community."""
+    """Create and return the record of a large import. Raises `Refused` if the community already has one running."""
     require(under_way(place.id) is None, UNDER_WAY)
     one = RollImport(
         code=secrets.token_urlsafe(9),
@@ -64,13 +63,13 @@ def begin(by: Actor, place: Place, now: datetime, **agreed: object) -> RollImpor
 
 
 def under_way(place_id: int) -> RollImport | None:
-    """What is being taken over in a community now."""
+    """Return a community's running import, or None."""
     query = select(RollImport).where(RollImport.place_id == place_id, RollImport.ended_at.is_(None))
     return db.session.scalars(query).first()
 
 
 def named(place_id: int, code: str) -> RollImport | None:
-    """An import by its code."""
+    """Return a community's import by code, or None."""
     return db.session.scalar(
         select(RollImport).where(RollImport.place_id == place_id, RollImport.code == code)
     )
@@ -78,7 +77,7 @@ def named(place_id: int, code: str) -> RollImport | None:
 
 @renamed(tell="report")
 class Chain:
-    """The acts of one import, done by one process."""
+    """Runs the transactions of one large import and holds this process's claim on it."""
 
     def __init__(
         self,
@@ -93,7 +92,10 @@ class Chain:
 
     @contextmanager
     def _act(self) -> Iterator[tuple[RollImport, datetime]]:
-        """One short act; refused when another process carries the import on."""
+        """Open a write transaction and yield the import and time, renewing the claim.
+
+        Raises `Refused` if the claim was lost.
+        """
         with begin_write() as now:
             if self.key is None:
                 self.key = begin(self.by, self.place, now, worker=self.worker).id
@@ -103,7 +105,7 @@ class Chain:
             yield one, now
 
     def take(self) -> bool:
-        """Carry an import on; False when another process does."""
+        """Claim the import for this process; return False if it has ended or another live process has it."""
         with begin_write() as now:
             one = db.session.get_one(RollImport, self.key)
             free = one.ended_at is None and (not one.worker or one.seen_at < now - ALONE)
@@ -112,7 +114,9 @@ class Chain:
         return free
 
     def write_ahead(self, found: Renewal, *, leave: bool, arrivals: bool) -> Ready:
-        """Write everybody who is new, unseen; those who are written already are left as they are."""
+        """Stage all new residents as inactive entries, skipping those already staged, and return the data for
+        activating them.
+        """
         every = sealing.coming(found, arrivals)
         with self._act() as (one, _now):
             if one.first_entry is None:
@@ -134,7 +138,7 @@ class Chain:
                 bulk.grown(Person, PersonSecret, RollEntry)
                 looked_at = done
         last = seen.get_last_audit_id()
-        if seen.same(found.seen):  # the last act need not read the journal's row of each newcomer
+        if seen.same(found.seen):  # spares the final transaction from scanning every newcomer's audit entry
             found = replace(found, seen=last)
         light = [sealing.Newcomer(one.line, "", one.person_id, one.leaves) for one in every]
         return Ready(found, light, (), leave, ahead)
@@ -148,7 +152,7 @@ class Chain:
         return set(db.session.scalars(query))
 
     def _leave_out(self, persons: set[int | None], ahead: Ahead) -> None:
-        """Somebody put them on a roll meanwhile."""
+        """Abandon the staged entries of people who were added to a roll in the meantime."""
         for lot in _lots([*persons]):
             with self._act():
                 waiting = RollEntry.person_id.in_(lot) & (RollEntry.removed_reason == ahead.mark)
@@ -156,14 +160,16 @@ class Chain:
                     entry.removed_reason = LEFT
 
     def switched(self) -> None:
-        """Within the act by which they came in force."""
+        """Record that the staged entries are active. Call inside the transaction that activates them."""
         one = db.session.get_one(RollImport, self.key)
         require(one.worker == self.worker and one.ended_at is None, TAKEN_OVER)
         db.session.flush()
         one.in_force = seen.get_last_audit_id()
 
     def follow(self, found: Renewal) -> None:
-        """What changed of everybody else, but for what was mended by hand since; then the import is done."""
+        """Apply the changes to existing residents in batches, skipping those edited by hand since, and end the
+        import.
+        """
         bulk.grown(RollEntry)
         for lot in _lots(clues.left_behind()):
             with self._act():
@@ -180,7 +186,7 @@ class Chain:
         self.end()
 
     def end(self, why: str = "") -> None:
-        """It is done, or ended with the code of a refusal; nothing of it is seen then."""
+        """Mark the import as ended if this process holds it; `why` is the refusal code if it failed."""
         if self.key is not None:
             with begin_write() as now:
                 one = db.session.get_one(RollImport, self.key)

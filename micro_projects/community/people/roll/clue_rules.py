@@ -1,7 +1,7 @@
-"""By what somebody is found half typed, and what tells two people apart who look alike: pure.
+"""Pure rules for partial search on the encrypted roll.
 
-A clue is a short text such as ``tail:7224``; the database holds keyed hashes of them. What is typed leads to clues
-too, and to a test for what the clues leave open.
+A clue is a search key such as ``tail:7224``, stored only as a keyed hash (blind index). A query is turned into
+clues, plus a test that filters the decrypted candidates.
 """
 
 from __future__ import annotations
@@ -20,22 +20,22 @@ _HAN = re.compile(r"[㐀-鿿豈-﫿\U00020000-\U0003ffff]")
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """What is known of somebody on the roll, in clear; empty where it is not."""
+    """A resident's decrypted details; unknown ones are empty."""
 
     name: str
     phone: str
     household: str
     part: str
-    """`part_of` their identity number."""
+    """The stored part of the ID number (see `part_of`)."""
 
     @property
     def born(self) -> str:
-        """The year of birth."""
+        """Return the year of birth, or "" if unknown."""
         return self.part[:4] if len(self.part) == PART else ""
 
     @property
     def tail(self) -> str:
-        """The last four of the identity number."""
+        """Return the last four characters of the ID number."""
         return self.part[-4:]
 
 
@@ -43,17 +43,19 @@ PART = 12
 
 
 def part_of(national_id: str) -> str:
-    """What is kept sealed of an identity number, to tell people apart: date of birth and the last four."""
+    """Return the part of an ID number that is stored: the birth date, if it has one, and the last four characters."""
     return national_id[6:14] + national_id[-4:] if RESIDENT_ID.fullmatch(national_id) else national_id[-4:]
 
 
 def plain(typed: str) -> str:
-    """Without width, case and what stands between: ``138-0000 0051`` and ``１３８００００００５１`` are the same."""
+    """Return only the letters and digits, as upper-case half-width, so that ``138-0000 0051`` equals
+    ``１３８００００００５１``.
+    """
     return "".join(c for c in normalize("NFKC", typed).upper() if c.isalnum())
 
 
 def field_of(typed: str) -> tuple[str, str]:
-    """In which field of a form belongs what somebody was looked for by."""
+    """Guess which form field (ID number, phone, household or name) a search text belongs in; return (field, text)."""
     bare = plain(typed)
     if bare[:-1].isdigit() and len(bare) >= 7:
         return ("national_id" if len(bare) >= 15 else "phone"), typed
@@ -61,7 +63,9 @@ def field_of(typed: str) -> tuple[str, str]:
 
 
 def clues(known: Known) -> set[str]:
-    """Everything by which this person is found, beside their whole identity number and telephone."""
+    """Return a resident's partial-search keys, from their name, initials, birth date, number fragments and
+    household.
+    """
     name, phone = plain(known.name), plain(known.phone)
     found = {f"name:{name}", f"name:{name[:2]}"} if name else set()
     found |= {f"read:{letters}" for letters in initials(name)}
@@ -75,7 +79,9 @@ def clues(known: Known) -> set[str]:
 
 
 def initials(name: str) -> set[str]:
-    """The first letters of a Chinese name as it is read: ``杨军`` gives ``YJ``; a surname (单, 曾) may have several."""
+    """Return a Chinese name's pinyin initials (``杨军`` gives ``YJ``), one per reading of the surname; empty for
+    other names.
+    """
     if not 1 < len(name) <= 6 or not all(_HAN.match(c) for c in name):
         return set()
     rest = "".join(_first_letters(c)[0] for c in name[1:])
@@ -84,7 +90,7 @@ def initials(name: str) -> set[str]:
 
 @cache
 def _first_letters(character: str) -> tuple[str, ...]:
-    from pypinyin import Style, pinyin  # read when somebody is put on a roll, not when the program starts
+    from pypinyin import Style, pinyin  # imported lazily to keep startup fast
 
     readings = pinyin(character, style=Style.NORMAL, heteronym=True, errors="ignore")
     return tuple(dict.fromkeys(one[:1].upper() for one in (readings[0] if readings else ()))) or ("?",)
@@ -98,24 +104,24 @@ def _of_household(household: str) -> list[str]:
 
 
 def _numbers(household: str) -> list[str]:
-    """``2栋0102`` and ``2-102`` are the same household: 2, 102."""
+    """Return the numbers in a household without leading zeros, so that ``2栋0102`` matches ``2-102``."""
     return [digits.lstrip("0") or "0" for digits in _NUMBERS.findall(normalize("NFKC", household))]
 
 
 LEAST = 4
-"""Digits that say something."""
+"""Minimum digits for a number search."""
 
 
 @dataclass(frozen=True, slots=True)
 class Way:
-    """One meaning of what was typed: all of these clues, and then this test."""
+    """One interpretation of a search word: clues that must all match, and a test on the decrypted details."""
 
     clues: tuple[str, ...]
     fits: Callable[[Known], bool] = lambda known: True
 
 
 def ways(word: str) -> list[Way]:
-    """What one typed word may mean; nothing when it is too short to say anything."""
+    """Return the possible interpretations of a search word; empty if it is too short."""
     typed = plain(word)
     found = list(_as_digits(typed)) if typed[:-1].isdigit() and typed[-1] in "0123456789X" else []
     if any(c.isdigit() for c in typed):

@@ -1,4 +1,4 @@
-"""Keeping and asking the clues by which somebody on a roll is found half typed."""
+"""Store and query the blind indexes (clues) for partial search on the roll."""
 
 from __future__ import annotations
 
@@ -21,17 +21,20 @@ OPENED = ("name", "phone", "national_id")
 
 
 def mark(place_id: int, clue: str) -> int:
-    """The keyed hash of a clue in one community: the same clue is another number next door."""
+    """Return a clue's 64-bit keyed hash, which differs between communities."""
     return int.from_bytes(queries.vault().index(f"clue:{place_id}", clue)[:8], "big", signed=True)
 
 
 def marks(place_id: int, known: Known) -> list[int]:
-    """All of a person's."""
+    """Return the hashes of all of a resident's clues."""
     return [mark(place_id, clue) for clue in clue_rules.clues(known)]
 
 
 def opened(person_ids: Sequence[int]) -> dict[int, dict[str, str]]:
-    """Name, telephone and part of the identity number, one statement. Shown is the end of them, not the whole."""
+    """Return the decrypted name, phone and partial ID number by person id, in one query.
+
+    Display only their last digits.
+    """
     opener, found = (
         cache(queries.vault().opener),
         {person: dict.fromkeys(OPENED, "") for person in person_ids},
@@ -42,12 +45,12 @@ def opened(person_ids: Sequence[int]) -> dict[int, dict[str, str]]:
 
 
 def known(entry: RollEntry, secrets: Mapping[str, str]) -> Known:
-    """What is known of an entry, of its opened secrets."""
+    """Combine a roll entry's household with its person's decrypted fields."""
     return Known(secrets["name"], secrets["phone"], entry.household, secrets["national_id"])
 
 
 class Prepared(NamedTuple):
-    """Entries with their clues, opened and hashed."""
+    """Computed clue rows for roll entries, and the audit id as of which they were read."""
 
     ids: list[int]
     rows: list[tuple[int, int, int]]
@@ -55,7 +58,7 @@ class Prepared(NamedTuple):
 
 
 def prepare(entries: Sequence[RollEntry]) -> Prepared:
-    """As what is known of them stands now; two statements."""
+    """Compute the clue rows for these roll entries from their current details, in two queries."""
     since = seen.get_last_audit_id()
     secrets = opened([entry.person_id for entry in entries])
     rows = [
@@ -67,20 +70,20 @@ def prepare(entries: Sequence[RollEntry]) -> Prepared:
 
 
 def put(ready: Prepared) -> None:
-    """Write the clues of these entries anew."""
+    """Replace the entries' clues with the prepared ones and mark the entries as indexed."""
     forget(ready.ids)
     bulk.insert_rows(RollClue, "place_id mark entry_id", ready.rows)
     db.session.execute(update(RollEntry).where(RollEntry.id.in_(ready.ids)).values(has_clues=True))
 
 
 def forget(entry_ids: Sequence[int]) -> None:
-    """Nobody finds these half typed any more."""
+    """Delete these roll entries' clues, removing them from partial search."""
     for start in range(0, len(entry_ids), 500):
         db.session.execute(delete(RollClue).where(RollClue.entry_id.in_(entry_ids[start : start + 500])))
 
 
 def leading_to(place_id: int, clues: Iterable[str], most: int) -> dict[str, set[int]]:
-    """The entries behind each clue, one statement; `most` in all."""
+    """Return the matching roll entry ids for each clue, reading at most `most` rows in one query."""
     by_mark = {mark(place_id, clue): clue for clue in clues}
     query = select(RollClue.mark, RollClue.entry_id).where(
         RollClue.place_id == place_id, RollClue.mark.in_(by_mark)
@@ -92,6 +95,6 @@ def leading_to(place_id: int, clues: Iterable[str], most: int) -> dict[str, set[
 
 
 def left_behind() -> Sequence[int]:
-    """Entries that are no longer in force and can still be found half typed: a large roll leaves some for a moment."""
+    """Return the ids of removed roll entries that still have clues, as they briefly do during a large import."""
     left = select(RollEntry.id).where(RollEntry.removed_at.is_not(None), RollEntry.has_clues.is_(True))
     return db.session.scalars(left.where(exists().where(RollClue.entry_id == RollEntry.id))).all()

@@ -1,4 +1,4 @@
-"""A file's lines beside the roll as it stands: read in a few statements, outside any act."""
+"""Compare an imported roll with the current one, outside any write transaction."""
 
 from __future__ import annotations
 
@@ -38,15 +38,15 @@ BY_PHONE = N_("第%(line)d行的%(name)s只凭姓名和电话认作已经登记�
 
 
 class Key(NamedTuple):
-    """What it takes to mend somebody's details."""
+    """A person's wrapped data key and public name, needed to update their details."""
 
     wrapped: bytes
     shown: str
-    """The public name now: masked, or in full for who holds an office."""
+    """The current public name: masked, or in full for a role holder."""
 
 
 class There(NamedTuple):
-    """Where somebody stands who is not on this roll."""
+    """A person's entry on another community's roll."""
 
     entry_id: int
     place: Place
@@ -54,48 +54,49 @@ class There(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Renewal:
-    """What a file would do to a community's roll, and what is known of those who are new on it."""
+    """The changes that an import would make to a community's roll, with the data needed to apply them."""
 
     place: Place
     comparison: Comparison
     persons: Mapping[bytes, int]
-    """By hashed identity number: those known already, from an office or an earlier year."""
+    """Ids of newcomers who already exist (through a role or an earlier roll), by ID number hash."""
     elsewhere: Mapping[int, There]
-    """By person: those of them who stand on another community's roll."""
+    """The entries of those newcomers who are on another community's roll, by person id."""
     seen: int
-    """The journal's last number when all this was read."""
+    """The latest audit entry id when the roll was read."""
     keys: Mapping[int, Key] = field(repr=False)
-    """Of each person whose details change, or who is known already and new here, if they may be written."""
+    """By person id, the keys of changed residents and known newcomers whose details may be written."""
     outdated: int = 0
-    """How many lines have a telephone that was replaced by hand: they are read as if they had none."""
+    """Number of lines whose phone number is ignored because it was since replaced by hand."""
     in_office: int = 0
-    """How many would change number or telephone of somebody in office, which whoever brings the file may not.
+    """Number of lines whose change to a role holder's ID or phone number is ignored because the importer may not
+    make it.
 
-    A line is counted once: here only where more of it is passed over than an outdated telephone.
+    A line that only has an outdated phone number is counted in `outdated` instead.
     """
     lines: Sequence[RollLine] = field(default=(), repr=False)
-    """With their households as they would be kept."""
+    """The file's lines, with households spelled as they would be stored."""
     respelt: dict[str, str] = field(default_factory=dict)
     numberless: Container[bytes | None] = field(default=(), repr=False)
-    """Those of `persons` who are known by name and telephone alone."""
+    """The keys of `persons` that were matched only by name and phone."""
 
     def guesses(self) -> list[Note]:
-        """The new lines that are taken for somebody without an identity number."""
+        """Return a warning for each new line matched to an existing person only by name and phone."""
         lines = (one.line for one in self.comparison.new if one.number in self.numberless)
         return [Note(BY_PHONE, {"line": one.line, "name": one.name}) for one in lines]
 
     def doubts(self) -> list[Note]:
-        """Households that look like several, or like one."""
+        """Return warnings about households that may be wrongly merged or split."""
         return household_rules.doubts(self.lines, self.comparison.gone, self.respelt)
 
     @property
     def arrivals(self) -> list[tuple[Brought, There]]:
-        """New here, and on another roll still."""
+        """Return the newcomers who are still on another community's roll, with their entries there."""
         told = ((one, self.persons.get(one.number or b"", 0)) for one in self.comparison.new)
         return [(one, self.elsewhere[person]) for one, person in told if person in self.elsewhere]
 
     def digest(self) -> str:
-        """What was shown, so that what is done is just that."""
+        """Return a hash of the changes, to ensure that the confirmed import is the one that was previewed."""
         found = self.comparison
         parts = (
             [one.line.line for one in found.new],
@@ -107,7 +108,10 @@ class Renewal:
 
 
 def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) -> Renewal:
-    """Compare a file that `by` brings with a roll; six statements, and a few for each 500 who are new or changed."""
+    """Compare the lines that `by` imports with a community's roll.
+
+    Six queries, plus a few per 500 new or changed residents.
+    """
     since = seen.get_last_audit_id()
     vault, on_roll = queries.vault(), standing(place.id)
     if any(line.bare for line in lines):
@@ -143,7 +147,7 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
 def _numberless(
     found: Comparison, persons: Mapping[bytes, int], on_roll: Sequence[Standing]
 ) -> dict[bytes, int]:
-    """By the number that the file brings: the new who are known by name and telephone, where only one line fits."""
+    """Return person ids, by the file's ID number hash, for new lines that uniquely match someone by name and phone."""
     fitting = by_phone([None if one.number in persons else one.line for one in found.new])
     meant = Counter([*fitting, *(one.person_id for one in on_roll)])
     return {
@@ -154,7 +158,7 @@ def _numberless(
 
 
 def _numbers_of_others(found: Comparison) -> list[Fault]:
-    """The lines that would give somebody, known by their name, an identity number that leads to another."""
+    """Return a fault for each line that would give a resident another person's ID number."""
     lines = {one.now.number: one.now.line.line for one in found.of(NUMBER) if one.now.number}
     return [Fault(line, NUMBER_OF_ANOTHER) for line in sorted(lines[one] for one in known([*lines]))]
 
@@ -166,7 +170,9 @@ def _without_phone(one: Brought) -> Brought:
 def _in_office(
     by: Actor, place: Place, found: Comparison, persons: Mapping[bytes, int]
 ) -> dict[Brought, Brought]:
-    """The lines that would lead into the account of somebody whom `by` may not help, and how each is read instead."""
+    """Map each line that would change the ID or phone number of a role holder whom `by` may not help to a version
+    without that change.
+    """
     stay = {one.was.person_id: one for one in found.changed if one.what & {NUMBER, PHONE}}
     come = {
         persons[one.number]: one for one in found.new if one.phone and one.number and one.number in persons
@@ -175,7 +181,7 @@ def _in_office(
     for person in beyond & stay.keys():
         one = stay[person]
         line = replace(one.now.line, phone="")
-        if NUMBER in one.what:  # nor what is read from the number
+        if NUMBER in one.what:  # also drop the values derived from the number
             line = replace(line, national_id="", age_band=None, sex=None)
         instead[one.now] = Brought(line, one.was.number, None if one.was.number else one.was.phone)
     for person in beyond & come.keys():
@@ -185,7 +191,7 @@ def _in_office(
 
 
 def _outdated(found: Comparison, persons: Mapping[bytes, int]) -> list[Brought]:
-    """The lines that would bring back a telephone which its owner, or the counter, has replaced."""
+    """Return the lines that would restore a phone number that its owner or staff have replaced."""
     lines = {one.was.person_id: one.now for one in found.of(PHONE)}
     lines |= {persons[one.number]: one for one in found.new if one.number and one.number in persons}
     ids, back = list(lines), []
@@ -198,7 +204,7 @@ def _outdated(found: Comparison, persons: Mapping[bytes, int]) -> list[Brought]:
 
 
 def standing(place_id: int) -> list[Standing]:
-    """Everybody on a roll, as a file is compared with them; two statements."""
+    """Return everyone on a community's roll in the form used for comparison, in two queries."""
     clear, hashed = _secrets_of(place_id)
     query = select(
         RollEntry.id,
@@ -229,7 +235,9 @@ def standing(place_id: int) -> list[Standing]:
 
 
 def _secrets_of(place_id: int) -> tuple[dict[int, dict[str, str]], dict[int, dict[str, bytes]]]:
-    """By person: name and part of the number in clear, number and telephone as keyed hashes."""
+    """Return two maps by person id for a roll: the decrypted name and partial ID number, and the ID and phone
+    hashes.
+    """
     query = (
         select(
             PersonSecret.person_id,
@@ -258,7 +266,7 @@ def _secrets_of(place_id: int) -> tuple[dict[int, dict[str, str]], dict[int, dic
 
 
 def known(numbers: Sequence[bytes]) -> dict[bytes, int]:
-    """Who has these identity numbers, by their hash."""
+    """Return person ids by ID number hash, omitting unknown numbers."""
     found: dict[bytes, int] = {}
     for start in range(0, len(numbers), 500):
         query = select(PersonSecret.blind_index, PersonSecret.person_id).where(

@@ -1,7 +1,7 @@
-"""A roll brought again: who is new, who is gone, who moved, whose details changed. Pure.
+"""Pure comparison of an imported roll with the current one: who is new, gone, moved or changed.
 
-People are known by their identity number. Who has none in the file, or another than last time, is known by their name
-together with what else stays: the household, or the telephone and, where it is known, the date of birth.
+People are matched by ID number. If it is missing or different, they are matched by name together with the
+household, or with the phone number and, where known, the birth date.
 """
 
 from __future__ import annotations
@@ -20,13 +20,13 @@ NUMBER_OF_ANOTHER = N_(
     "名册上同名的那一位不是这个证件号码，它登记在另一个人名下。请核对证件；同一个人登记了两次的，请先把名册上那一条移出。"
 )
 MISTYPED = 2
-"""So many characters of date of birth and last four may differ: a number that was copied wrongly."""
+"""Characters of the birth date and last four digits that may differ in a miscopied ID number."""
 NAME, NUMBER, PHONE, MOVED = "name", "national_id", "phone", "moved"
 
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """Somebody on the roll as it stands. Identity number and telephone are keyed hashes."""
+    """A current resident. `number` (the ID number) and `phone` are keyed hashes."""
 
     entry_id: int
     person_id: int
@@ -42,7 +42,7 @@ class Standing:
 
 @dataclass(frozen=True, slots=True)
 class Brought:
-    """A line of the file, with the hashes that it is compared by; None where the file says nothing."""
+    """A line of the file with the hashes of its ID and phone numbers, None where blank."""
 
     line: RollLine
     number: bytes | None
@@ -51,7 +51,7 @@ class Brought:
 
 @dataclass(frozen=True, slots=True)
 class Changed:
-    """Somebody who stays, and what of them is different: a set of `NAME`, `NUMBER`, `PHONE`, `MOVED`."""
+    """A matched resident and what differs: a set of `NAME`, `NUMBER`, `PHONE` and `MOVED`."""
 
     was: Standing
     now: Brought
@@ -60,28 +60,28 @@ class Changed:
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """What a file would do to a roll."""
+    """The differences between a file and a roll."""
 
     new: list[Brought]
     gone: list[Standing]
     changed: list[Changed]
     older: list[Changed]
-    """Only the age band or what was not known before is different: written, not worth a word."""
+    """Residents with only a new age band or previously unknown details; updated but not reported."""
     same: int
     faults: list[Fault]
 
     @property
     def corrected(self) -> list[Changed]:
-        """Those of whom more changed than where they live."""
+        """Return the changes that involve more than a move."""
         return [one for one in self.changed if one.what != {MOVED}]
 
     def of(self, what: str) -> list[Changed]:
-        """Those of whom this changed."""
+        """Return the changes that include `what` (`NAME`, `NUMBER`, `PHONE` or `MOVED`)."""
         return [one for one in self.changed if what in one.what]
 
 
 def compare(brought: Sequence[Brought], standing: Sequence[Standing]) -> Comparison:
-    """What it takes to make the roll say what the file says."""
+    """Match the file's lines to the current residents and classify the differences."""
     pairs, new, left = _by_number(brought, standing)
     for fits in (_is_same, _may_be_same):
         again, new, left = _by_name(new, left, fits)
@@ -120,7 +120,9 @@ def _by_number(
 def _by_name(
     new: Sequence[Brought], left: Sequence[Standing], fits: Callable[[Standing, Brought], bool]
 ) -> tuple[_Pairs, list[Brought], list[Standing]]:
-    """Only where it can be nobody else: one of the name that fits on the roll, one in the file."""
+    """Pair lines with residents of the same name where `fits` gives a unique match; return the pairs and both
+    remainders.
+    """
     if not left:
         return [], [*new], []
     named = defaultdict(list)
@@ -140,25 +142,29 @@ def _by_name(
 
 
 def _is_same(was: Standing, now: Brought) -> bool:
-    """Two of one name: one human whose number was missing or copied wrongly, or two."""
+    """Return whether a resident and a line with the same name are one person whose ID number was missing or
+    miscopied.
+    """
     part = part_of(now.line.national_id) if now.number else ""
     dated = len(was.part) == PART == len(part)
     same_phone = bool(was.phone) and was.phone == now.phone
     if dated and was.part[:8] == part[:8] and same_phone:
         return True
     if is_none(was.household) and (now.number or now.phone) and not (dated or same_phone):
-        return False  # a name alone gives nobody's account another number or telephone
+        return False  # a name alone must not change an account's ID or phone number
     return plain(was.household) == plain(now.line.household) and may_be_one(was.part, part)
 
 
 def may_be_one(part: str, other: str) -> bool:
-    """Whether what is kept of two identity numbers can be of one human."""
+    """Return whether two partial ID numbers could be one person's, allowing for `MISTYPED` copying errors."""
     dated = len(part) == PART == len(other)
     return not dated or sum(a != b for a, b in zip(part, other, strict=True)) <= MISTYPED
 
 
 def _may_be_same(was: Standing, now: Brought) -> bool:
-    """Or by the telephone alone, of who has no number: asked last, since a family shares one."""
+    """Return whether a resident without an ID number matches the line, also by phone alone; tried last, as families
+    share one.
+    """
     return was.number is None and (_is_same(was, now) or (bool(was.phone) and was.phone == now.phone))
 
 

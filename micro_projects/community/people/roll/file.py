@@ -1,4 +1,4 @@
-"""A roll file against what is known: every bad line named, and what is good ready to be put on the roll."""
+"""Parse and validate a roll file for a community."""
 
 from __future__ import annotations
 
@@ -31,23 +31,26 @@ BESIDE = N_(
 
 @dataclass(frozen=True, slots=True)
 class Checked:
-    """A file as read: nothing may be imported while there is a fault."""
+    """A parsed roll file. Nothing may be imported while it has faults."""
 
     lines: list[RollLine]
     faults: list[Fault]
     children: list[int] = field(default_factory=list)
-    """The rows of those under 18, who are left out."""
+    """Row numbers of people under 18, who are skipped."""
     shown: ImportPreview | None = None
-    """The first rows by column, and what was not read."""
+    """The preview of the first rows, with notes on what was not read."""
 
     def summary(self) -> dict[str, int]:
-        """How many people and households the file holds, and how many children it leaves out."""
+        """Return the counts of people, households and skipped children."""
         households = len({line.household for line in self.lines})
         return {"people": len(self.lines), "households": households, "children": len(self.children)}
 
 
 def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | None = None) -> Checked:
-    """What a file says of a community's people, whoever is on the roll; a `Refused` when it cannot be read at all."""
+    """Parse a roll file without comparing it to the roll; `told` is the user's column mapping.
+
+    Raises `Refused` if it is unreadable.
+    """
     table = _table(tables.read_workbook(data), told)
     exact = {_folded(key): grid.id for grid in places.grids(place.id) for key in (grid.code, grid.name)}
     grids = {usual("grid", key): grid_id for key, grid_id in exact.items()} | exact
@@ -72,7 +75,7 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
 
 
 def _table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.Read:
-    """With what it says of people's homes, unless that alone cannot be read."""
+    """Read the roll table with its address columns, or without them if only they cause errors."""
     try:
         whole = tables.read(book, WITH_HOME, told)
     except Refused:
@@ -85,7 +88,9 @@ def _table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.Read
 
 
 def _grid(cells: Mapping[str, Any], grids: Mapping[str, int]) -> str:
-    """A grid as written; small letters, width, spaces and the way of counting make no other grid."""
+    """Return the key of `grids` that the row's grid means, ignoring case, width, spaces and numbering style; else
+    its raw text.
+    """
     written: str = cells.get("grid", "")
     name = _folded(written)
     meant = name if name in grids else usual("grid", name)
@@ -97,4 +102,4 @@ def _folded(name: str) -> str:
 
 
 said = fault_said
-"""A fault as one line: where and why."""
+"""Formats a fault as one line with its row number."""

@@ -1,4 +1,4 @@
-"""Forms of one resident at the counter: what is typed is read as a roll's file is."""
+"""Forms for adding or correcting one resident. Input is parsed like a roll file's cells."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ _OFF = {"autocomplete": "off", "spellcheck": "false"}
 
 
 class _Resident(Form):
-    """Fields of both forms."""
+    """Base class of the resident forms."""
 
     def choose(self, grids: Any, none: Any) -> None:
-        """Offer the community's grids."""
+        """Set the grid choices, preceded by an empty choice labelled `none`."""
         self.grid.choices = [
             SelectChoice("", none),
             *(SelectChoice(str(g.id), get_place_name(g)) for g in grids),
         ]
 
     def details(self) -> Details:
-        """What was typed."""
+        """Return the submitted resident details."""
         return Details(
             self.name.data or "",
             self.national_id.data or "",
@@ -41,7 +41,7 @@ class _Resident(Form):
 
 
 class AddResident(_Resident):
-    """Somebody new on the roll."""
+    """Form for adding a resident to the roll."""
 
     national_id = StringField(
         _l("证件号码"),
@@ -56,7 +56,7 @@ class AddResident(_Resident):
 
 
 class MendResident(_Resident):
-    """What changed of somebody; the rest stays empty."""
+    """Form for correcting a resident; empty fields stay unchanged."""
 
     name = StringField(_l("姓名"), [at_most(40), Reads(kinds.NAME)], render_kw=_OFF)
     phone = StringField(_l("电话"), [at_most(40), Reads(kinds.PHONE)], render_kw=_OFF | {"inputmode": "tel"})

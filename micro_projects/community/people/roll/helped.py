@@ -1,4 +1,4 @@
-"""Whom a worker helps on a page of another package: the resident whose code came along from the counter."""
+"""Assisted service: resolve the resident on whose behalf a worker uses another package's page."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.web.context import get_actor_or_none
 
 @bp.app_template_global("helped")
 def helped(code: str | None) -> Hit | None:
-    """The entry of that code, when its roll is mine to keep; nobody else is told whose code it is."""
+    """Return the resident with this roll entry code, or None if there is none or the user may not manage that roll."""
     if not code:
         return None
     query = select(RollEntry.place_id, Place.path).join(Place, Place.id == RollEntry.place_id)
@@ -29,5 +29,8 @@ def helped(code: str | None) -> Hit | None:
 
 
 def still_helped(code: str | None) -> Hit | None:
-    """The same when the form comes back: what was for somebody who left the roll is not done for the worker."""
+    """Return the assisted resident of a submitted form, or None without a code.
+
+    Raises `Refused` (404) if they left the roll, so that the worker does not act as themselves.
+    """
     return require_found(helped(code), NO_ENTRY) if code else None

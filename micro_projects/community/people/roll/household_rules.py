@@ -1,7 +1,7 @@
-"""One household is those of one roll with the same number: how that comes to be written, what is doubted. Pure.
+"""Pure rules for normalising household numbers; residents of a roll with the same number form one household.
 
-A door is known with its building, and a home that the roll has is written as the roll writes it. What stands on the
-roll is not written anew because of that.
+Door numbers are qualified by their building, and a household already on the roll keeps the roll's spelling.
+Existing entries are never respelled.
 """
 
 from __future__ import annotations
@@ -19,9 +19,9 @@ from micro_projects.tables import Note
 from micro_projects.tables.kinds import compact
 
 MOST_ADULTS = 8
-"""More under one number are hardly one family."""
+"""More adults than this in one household cause a warning."""
 MOST_NAMED = 10
-"""Of each kind of doubt."""
+"""Maximum warnings listed per kind."""
 
 APART = N_("“%(household)s”不像一户：网格、楼栋或住址不一样。")
 CROWDED = N_("“%(household)s”不像一户：有%(count)d位成年人。")
@@ -30,7 +30,7 @@ RESPELT = N_("“%(household)s”算作“%(other)s”这一户。")
 FURTHER = N_("这样的还有%(count)d处，没有列出。")
 
 _BEHIND = ("-", "栋", "单元")  # zh only
-"""What follows an estate, a building and a staircase that end in a figure or a letter."""
+"""Suffixes for an estate, building and staircase whose name ends in a digit or letter."""
 _BETWEEN = re.compile("(?:号楼|#楼|[栋幢座#-])+")  # zh only
 _STAIRCASE = re.compile("(-[0-9A-Z]+)单元-?")  # zh only
 _IDLE = re.compile("(?<![0-9])0+(?=[0-9])|(?<=[0-9])[室房]$|-$")  # zh only
@@ -38,26 +38,26 @@ _BARE = re.compile("[0-9]+[室房号]?")  # zh only
 _FIGURES = re.compile("([0-9]+)")
 
 _Marks = set[tuple[int, object]]
-"""Where somebody lives beside the number, as far as it is said: the grid, then each part of `RollLine.home`."""
+"""Known location details as (position, value): the grid, then each part of `RollLine.home`."""
 
 
 def folded(household: str) -> str:
-    """What ways of writing one home have in common: ``3栋0502室`` and ``3#502`` are ``3-502``."""  # zh only
-    if household.isdigit():  # 0101 may count households where 101 is a door
+    """Return a household's canonical spelling: ``3栋0502室`` and ``3#502`` both give ``3-502``."""  # zh only
+    if household.isdigit():  # 0101 may be a serial number while 101 is a door
         return household
     return _IDLE.sub("", _STAIRCASE.sub(r"\1-", _BETWEEN.sub("-", compact(household).upper())))
 
 
 def door_order(household: str) -> tuple[list[str | int], str]:
-    """What households are sorted by for whoever walks to them: ``1-902`` before ``1-1001`` before ``2-101``."""
+    """Return a natural sort key for households: ``1-902`` before ``1-1001`` before ``2-101``."""
     parts = _FIGURES.split(household)
     return [int(part) if place % 2 else part for place, part in enumerate(parts)], household
 
 
 def with_buildings(lines: Iterable[RollLine]) -> Iterator[RollLine]:
-    """Lines whose household is a door's number: with estate, building and staircase before it.
+    """Yield the lines with the estate, building and staircase prefixed to their door numbers.
 
-    The same door right below, with nothing beside it, is the same home: its cells were merged once.
+    A repeated door without those columns takes the previous row's, as the cells were probably merged.
     """
     above = ("", "")
     for line in lines:
@@ -74,9 +74,10 @@ def with_buildings(lines: Iterable[RollLine]) -> Iterator[RollLine]:
 def with_grids(
     lines: Sequence[RollLine], roll: Sequence[Standing], names: Mapping[int, str]
 ) -> Iterator[RollLine]:
-    """Lines with a bare door that several grids have, in the file or on the roll: with the grid's name before it.
+    """Yield the lines, prefixing the grid's name to bare door numbers that occur in several grids.
 
-    A grid in which the roll has the bare door keeps it. The same door right below, without a grid, is the same home.
+    A bare number that the roll already has in that grid is unchanged. A repeated door without a grid takes the
+    previous row's.
     """
     there = {(folded(one.household), one.grid_id) for one in roll}
     said = there | {(folded(one.household), one.grid_id) for one in lines if one.bare}
@@ -92,7 +93,7 @@ def with_grids(
 
 
 def in_grid(door: str, grid: str) -> str:
-    """A door's number behind its grid's name, where that is not too long."""
+    """Prefix a door number with its grid's name, unless the result would be too long."""
     whole = _whole(door, [compact(grid)])
     return whole if len(whole) <= LONGEST_HOUSEHOLD else door
 
@@ -102,7 +103,7 @@ def _whole(door: str, home: Sequence[str]) -> str:
         part + behind if part[-1:].isascii() and part[-1:].isalnum() else part
         for part, behind in zip(home, _BEHIND, strict=False)
     ]
-    for said in range(len(parts)):  # what the door's number says itself
+    for said in range(len(parts)):  # skip the parts that the door number already includes
         before = folded("".join(parts[said:]))
         if before and re.match(re.escape(before) + "(?:(?<![0-9A-Z])|(?![0-9A-Z])).", folded(door)):
             return "".join(parts[:said]) + door
@@ -110,7 +111,7 @@ def _whole(door: str, home: Sequence[str]) -> str:
 
 
 class Spellings:
-    """How the households of a roll are written, and where they live."""
+    """An index of a roll's household spellings and locations."""
 
     def __init__(self, there: Iterable[tuple[str, int | None]]) -> None:
         self._ways: defaultdict[str, list[str]] = defaultdict(list)
@@ -119,7 +120,9 @@ class Spellings:
             self._note(household, _marks(grid_id))
 
     def written(self, household: str, grid_id: int | None, home: Sequence[str] = ()) -> str:
-        """As the one household is written that it can be, unless that lives elsewhere; known from now on."""
+        """Return the existing spelling if exactly one household at a compatible location matches, else `household`,
+        and remember it.
+        """
         if is_none(household):
             return ""
         marks = _marks(grid_id, home)
@@ -145,10 +148,10 @@ def _agree(some: _Marks, others: _Marks) -> bool:
 
 
 def as_on_roll(lines: Sequence[RollLine], roll: Sequence[Standing]) -> tuple[list[RollLine], dict[str, str]]:
-    """The lines with their households as they are kept, and those that are written otherwise by that.
+    """Return the lines with households spelled as on the roll, and a map of the spellings that changed.
 
-    Who stands on the roll under what the file says, a bare door or a word for none, stays so; their family with them,
-    unless the roll has that home in full too.
+    A resident already stored under a bare door number or placeholder stays so, with their family, unless the roll
+    also has the full form.
     """
     there: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
     for one in roll:
@@ -163,7 +166,7 @@ def as_on_roll(lines: Sequence[RollLine], roll: Sequence[Standing]) -> tuple[lis
     bare = {one.household for one in lines if one.door and stands(one, one.door)}
     bare = {one for one in bare if folded(one) not in in_full}
     spellings, kept, respelt = Spellings((one.household, one.grid_id) for one in roll), [], {}
-    for line in lines:  # where the roll's households live is known before another is taken for one of them
+    for line in lines:  # learn the existing households' locations before matching others to them
         if line.household in written:
             spellings.written(line.household, line.grid_id, line.home)
     for line in lines:
@@ -180,7 +183,10 @@ def as_on_roll(lines: Sequence[RollLine], roll: Sequence[Standing]) -> tuple[lis
 
 
 def doubts(lines: Sequence[RollLine], others: Sequence[Standing], respelt: dict[str, str]) -> list[Note]:
-    """What whoever brings these lines should look at; `others` are on the roll and not among them."""
+    """Return warnings about households that look merged, split or respelled.
+
+    `others` are the residents not in `lines`.
+    """
     marks: defaultdict[str, _Marks] = defaultdict(set)
     for line in lines:
         marks[line.household] |= _marks(line.grid_id, line.home)

@@ -1,4 +1,4 @@
-"""A household that is typed at the counter, beside those that the roll has."""
+"""Match a household typed by staff against those on the roll."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.tables.kinds import compact
 
 
 def as_kept(place_id: int, typed: str, grid_id: int | None = None, but: int = 0) -> tuple[str, bool]:
-    """How it is written on a community's roll, and whether somebody lives there, `but` that entry."""
+    """Return the roll's spelling of a typed household, and whether anyone other than the entry `but` lives there."""
     query = select(RollEntry.household, RollEntry.grid_id).where(
         RollEntry.place_id == place_id, _near(typed), RollEntry.removed_at.is_(None), RollEntry.id != but
     )
@@ -27,14 +27,16 @@ def as_kept(place_id: int, typed: str, grid_id: int | None = None, but: int = 0)
 
 
 def ways_of(place_id: int, typed: str) -> set[str]:
-    """What was typed, and every other way in which a community's roll writes or wrote it. One statement."""
+    """Return the typed household and all equivalent spellings on a community's roll, past or present, in one query."""
     plain = compact(typed)
     query = select(RollEntry.household).where(RollEntry.place_id == place_id, _near(plain)).distinct()
     return {typed, *(one for one in db.session.scalars(query) if one and folded(one) == folded(plain))}
 
 
 def other_grids(entry: RollEntry, household: str = "") -> list[str]:
-    """The other grids than their own in which somebody's household, or the one they would move to, lives."""
+    """Return the names of the grids, other than the entry's own, in which its household (or `household`) has
+    members.
+    """
     household = household or entry.household
     if not household or entry.grid_id is None:
         return []
@@ -46,6 +48,6 @@ def other_grids(entry: RollEntry, household: str = "") -> list[str]:
 
 
 def _near(typed: str) -> ColumnElement[bool]:
-    """That a household has the same numbers in it."""
+    """Return the SQL condition that a household contains the same numbers as `typed`, in order."""
     numbers = re.findall("[0-9]+", folded(typed))
     return RollEntry.household.like("%".join(["", *numbers, ""])) if numbers else RollEntry.household == typed

@@ -1,4 +1,4 @@
-"""By what somebody on the roll is found half typed, and how far a large roll is that is being taken over."""
+"""Blind indexes for roll search, and the progress of large imports."""
 
 from datetime import datetime
 
@@ -9,9 +9,9 @@ from micro_projects.extensions import Base
 
 
 class RollClue(Base):
-    """One thing by which an entry in force is found: the last four digits, a birthday, initials.
+    """A blind index entry for partial search, such as the last four digits, a birth date or initials.
 
-    Rows go when the entry does or what they tell changes; why they give nothing away stands in docs/security.md.
+    Rows are deleted when the entry is removed or its details change. See docs/security/threat-model.md.
     """
 
     __tablename__ = "roll_clue"
@@ -24,7 +24,7 @@ class RollClue(Base):
 
 
 class RollImport(Base):
-    """A large roll that is taken over by many short acts: what was agreed to, and how far it is."""
+    """A large roll import: the confirmed options and its progress."""
 
     __tablename__ = "roll_import"
     __table_args__ = (
@@ -39,30 +39,30 @@ class RollImport(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
-    """For its page; random."""
+    """Random identifier for the progress page."""
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
     person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """Who agreed to it; None: whoever operates the machine."""
+    """Who confirmed it; None for the CLI."""
     file: Mapped[str] = mapped_column(default="")
-    """The token of the file that waits encrypted. Without one nobody can carry it on when its process dies."""
+    """Token of the encrypted pending file. Without one, an interrupted import cannot be resumed."""
     told: Mapped[str] = mapped_column(default="{}")
-    """What columns are, as said by hand: JSON."""
+    """The user's column mapping, as JSON."""
     leave: Mapped[bool] = mapped_column(default=False)
     shown: Mapped[str] = mapped_column(default="")
-    """The digest of what was agreed to."""
+    """Digest of the confirmed changes."""
     people: Mapped[int] = mapped_column(default=0)
-    """How many are new."""
+    """Number of new residents."""
     written: Mapped[int] = mapped_column(default=0)
-    """How many of them are written already, unseen until all are."""
+    """How many of them are staged so far."""
     first_entry: Mapped[int | None]
-    """No entry of theirs has a smaller id."""
+    """Lower bound of the staged entries' ids."""
     in_force: Mapped[int | None]
-    """The journal's last number when they came in force, all at once."""
+    """The latest audit entry id when the staged entries were activated."""
     worker: Mapped[str] = mapped_column(default="")
-    """Which process carries it on."""
+    """Random id of the process that holds the import."""
     began_at: Mapped[datetime]
     seen_at: Mapped[datetime]
-    """When that process wrote last."""
+    """That process's latest activity."""
     ended_at: Mapped[datetime | None]
     why: Mapped[str] = mapped_column(default="")
-    """The code of the refusal it ended with, when it is not done."""
+    """The refusal code if it failed."""

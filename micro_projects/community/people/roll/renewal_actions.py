@@ -1,6 +1,6 @@
-"""A roll made to say what a file says: one act, and nothing in it that could have been done before.
+"""Apply a prepared roll import in one transaction; all slow work is done beforehand.
 
-Of a large roll the new people are written ahead by acts of their own (`chain.py`); this one lets them come in force.
+For a large roll, `chain.py` stages the new residents and this transaction only activates them.
 """
 
 from __future__ import annotations
@@ -36,18 +36,24 @@ CORRECTED = N_(
 )
 _PERSON, _ENTRY = cast(Table, Person.__table__), cast(Table, RollEntry.__table__)
 _AT_ONCE = 500
-"""Numbers in one statement."""
+"""Ids per statement."""
 
 
 def renew_roll(by: Actor, ready: Ready, now: datetime) -> None:
-    """Do what the comparison says, all of it or nothing; refused when the roll changed since it was read."""
+    """Check the actor's permission and apply a prepared import atomically.
+
+    Raises `Refused` if the roll changed since the comparison.
+    """
     place = ready.renewal.place
     permit(by, "people.import_roll", place.id, place.path)
     renew(by, ready, now)
 
 
 def renew(by: Actor, ready: Ready, now: datetime) -> None:
-    """What `renew_roll` does; the operator's command line does it too. The clock sees to the clues."""
+    """Apply a prepared import like `renew_roll`, without the permission check.
+
+    The scheduler builds the search indexes later.
+    """
     place, found = ready.renewal.place, ready.renewal.comparison
     seen.require_same(ready.renewal.seen)
     gone = [one.entry_id for one in found.gone] if ready.leave else []
@@ -89,7 +95,7 @@ def _come_in_force(place_id: int, ahead: Ahead, now: datetime) -> None:
 
 
 def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetime, waiting: str = "") -> None:
-    """Put people on a roll; `waiting` says why they are not in force yet."""
+    """Bulk-insert roll entries, creating new people as needed. A `waiting` mark stages them as inactive."""
     new = [one for one in newcomers if one.person_id is None]
     numbers = [secret.index for one in new for secret in one.secrets if secret.kind == "national_id"]
     require(not comparing.known([index for index in numbers if index]), ROLL_MOVED)
@@ -141,7 +147,7 @@ def _secrets(of: Iterable[tuple[int, Newcomer | Mended]]) -> None:
 
 
 def _reseal(of: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> list[int]:
-    """New secrets in the place of the old of their kinds; who has another telephone by that."""
+    """Replace people's encrypted fields of the same kinds, and return the ids of those whose phone number changed."""
     phones = {id_: secret.index for id_, one in of for secret in one.secrets if secret.kind == "phone"}
     other = ending.before_new_phones(phones, now)
     for kind in sorted({secret.kind for _id, one in of for secret in one.secrets}):
@@ -159,7 +165,7 @@ def _tell(person_ids: Sequence[int], now: datetime) -> None:
 
 
 def mend(by: Actor, place_id: int, mended: Sequence[Mended], now: datetime) -> None:
-    """Write what changed of people who stay."""
+    """Write the changed details of existing residents, audit them, and notify those who did more than move."""
     _reseal([(one.changed.was.person_id, one) for one in mended], now)
     _update(
         update(_PERSON).where(_PERSON.c.id == bindparam("p")).values(public_name=bindparam("shown")),
@@ -178,14 +184,17 @@ def mend(by: Actor, place_id: int, mended: Sequence[Mended], now: datetime) -> N
 
 
 def _columns(one: Mended, names: Sequence[str]) -> dict[str, Any]:
-    """What the file says, and where it says nothing, what stood there; an empty household is one alone."""
+    """Return the update parameters: the file's values, or the existing ones where it is blank.
+
+    A blank household is stored as such.
+    """
     was, line = one.changed.was, one.changed.now.line
     new = {f"new_{name}": getattr(line, name) or getattr(was, name) for name in names}
     return new | {"new_household": line.household}
 
 
 def _journal(by: Actor, act: str, facts: Iterable[tuple[int | None, str]], now: datetime) -> None:
-    """A row each, as `journal.write` would; `facts`: its place, and canonical JSON."""
+    """Bulk-insert audit entries for `act`; `facts` are (area id, canonical JSON) pairs."""
     at = bulk.encode_instant(now)
     rows = [(at, by.person_id, act, *one) for one in facts]
     bulk.insert_rows(JournalEntry, "at person_id act place_id facts", rows)

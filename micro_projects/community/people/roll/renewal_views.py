@@ -1,4 +1,4 @@
-"""A roll brought in from a file: what it would do, and one press that does just that."""
+"""Views for importing a roll: upload, preview and confirm."""
 
 from __future__ import annotations
 
@@ -41,19 +41,19 @@ from micro_projects.web.import_feedback import (
 from micro_projects.web.transactions import begin_write
 
 MOST_FAULTS = 200
-"""How many bad lines a page shows; the file is refused whole either way."""
+"""Maximum errors shown; any error rejects the entire file."""
 MOST_NAMED = 100
-"""Of each kind of change."""
+"""Maximum residents listed per kind of change."""
 SMALL = 128 * 1024
-"""Bytes of a file whose people are on the roll before the page is answered: some 2,000."""
+"""Largest file, in bytes, that is imported within the request: about 2,000 people."""
 _WHY = {one.code: one for one in (ROLL_MOVED, PENDING_GONE, NOT_ALLOWED)}
-"""Why a large roll was not taken over, where more can be said than that it was not."""
+"""Failures of a background import that have a specific message."""
 
 
 @bp.get("/c/<place>/roll/import")
 @allow("people.import_roll")
 def import_roll(place: str) -> Any:
-    """Choose a file."""
+    """Show the roll upload form."""
     return _choosing(kept_by_me(place), ImportRoll(), 200)
 
 
@@ -80,7 +80,7 @@ def _choosing(
 @bp.post("/c/<place>/roll/import")
 @allow("people.import_roll")
 def import_roll_post(place: str) -> Any:
-    """Every bad line named, or what the file would do. Nothing is written yet."""
+    """Validate an uploaded roll and show its errors or a preview of the changes, without changing the roll."""
     community, form = kept_by_me(place), ImportRoll()
     if "token" not in request.form and not form.validate():
         return _choosing(community, form, 422)
@@ -129,9 +129,9 @@ def _confirming(checked: Checked, renewal: Renewal, token: str, refused: Refused
 @bp.post("/c/<place>/roll/confirm")
 @allow("people.import_roll")
 def confirm_roll(place: str) -> Any:
-    """Do what was shown, all of it or nothing; shown again when the roll changed in between.
+    """Apply the previewed import, or preview it again if the roll has changed.
 
-    A large file is left to the clockwork; its page says how far it is.
+    A large file is imported in the background, with a progress page.
     """
     community, form = kept_by_me(place), ConfirmRoll()
     token = form.token.data or ""
@@ -163,7 +163,7 @@ def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> A
     with begin_write() as at:
         permit(get_actor(), "people.import_roll", community.id, community.path)
         one = chain.under_way(community.id)
-        if one is None or one.file != token:  # pressed twice, it leads to the same page
+        if one is None or one.file != token:  # a duplicate submission leads to the same progress page
             one = chain.begin(get_actor(), community, at, file=token, told=said, leave=leave, shown=shown)
         code = one.code
     return redirect(url_for("people.roll_under_way", place=community.code, code=code), 303)
@@ -172,7 +172,7 @@ def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> A
 @bp.get("/c/<place>/roll/import/<code>")
 @allow("people.import_roll")
 def roll_under_way(place: str, code: str) -> Any:
-    """How far a large roll is; the page loads itself again until it is done."""
+    """Show a background import's progress; the page reloads until it ends."""
     community = kept_by_me(place)
     one = require_found(chain.named(community.id, code), NO_IMPORT)
     return render_template(

@@ -1,6 +1,6 @@
-"""Bringing a file's people onto a roll: compared and sealed first, then one short act; again when the roll moved.
+"""Run a roll import: compare and encrypt first, then write in a short transaction, retrying if the roll changed.
 
-A large one goes on as a chain of acts (`chain.py`), by whoever began it or by the clockwork (`carrying.py`).
+A large import takes several transactions (`chain.py`), run by the caller or in the background (`carrying.py`).
 """
 
 from __future__ import annotations
@@ -32,7 +32,11 @@ def renew(
     shown: str = "",
     chain: Chain | None = None,
 ) -> Ready:
-    """Do what the file says; with `shown`, the digest of what somebody agreed to, just that or nothing."""
+    """Import `lines` into a community's roll, calling `write` inside the transaction, and return what was applied.
+
+    `leave` removes residents not in the file, and `arrivals` decides whether to transfer people from other rolls.
+    Raises `Refused` if the file has faults or the changes no longer match the confirmed digest `shown`.
+    """
     chain = chain or Chain(by, place)
     try:
         ready = _tried(by, place, lines, write, leave, arrivals, shown, chain)
@@ -48,7 +52,7 @@ def renew(
 
 
 def _may_mend(ready: Ready) -> bool:
-    """Whether the file may say more of anybody than is written by now: of who stays, or who was known before."""
+    """Return whether existing or previously known people may still need updates after a staged import is activated."""
     found = ready.renewal
     return bool(found.comparison.changed or found.comparison.older or found.persons)
 

@@ -1,4 +1,4 @@
-"""One resident at the counter: put on the roll, or their details mended."""
+"""Add or correct a single resident."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.web.formatting import ZONE
 
 @dataclass(frozen=True, slots=True)
 class Details:
-    """What is written of a resident; when mending, empty stays as it is."""
+    """A resident's details. In a correction, empty fields stay unchanged."""
 
     name: str = ""
     national_id: str = ""
@@ -37,7 +37,10 @@ class Details:
 
 
 def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollEntry:
-    """Somebody who came with their document. Known already, from an office or an earlier year, they stay one person."""
+    """Add a resident to the roll, reusing an existing person if one matches, and return the entry.
+
+    Raises `Refused` if they are under 18 or already on a roll.
+    """
     permit(by, "people.add_resident", place.id, place.path)
     band, sex = resident_rules.known_of(said.national_id, now.astimezone(ZONE).date())
     person_id = match_people([said])[0]
@@ -64,7 +67,7 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
 
 
 def _other_than_known(person_id: int, said: Details) -> Details:
-    """Name and telephone as far as they are new."""
+    """Return the name and phone from `said`, blanking those that equal the stored ones."""
     name, phone = queries.secret(person_id, "name") or "", queries.secret(person_id, "phone") or ""
     return Details(
         name="" if bare(name) == bare(said.name) else said.name,
@@ -73,7 +76,7 @@ def _other_than_known(person_id: int, said: Details) -> Details:
 
 
 def require_on_none(person_id: int, place: Place) -> None:
-    """Refuse to put on a roll who stands on one."""
+    """Raise `Refused` if the person is already on this or another community's roll."""
     there = queries.entry_of(person_id)
     if there is None:
         return
@@ -85,7 +88,10 @@ def require_on_none(person_id: int, place: Place) -> None:
 def mend_resident(
     by: Actor, place: Place, entry: RollEntry, said: Details, now: datetime, *, why: str = ""
 ) -> None:
-    """Write anew what is said; `why` an identity number is another: a key of `resident_rules.WHY_NUMBER`."""
+    """Apply the non-empty details in `said` to a resident, and notify them.
+
+    Changing the ID number needs `why`, a key of `resident_rules.WHY_NUMBER`.
+    """
     permit(by, "people.mend_resident", place.id, place.path)
     require(entry.place_id == place.id and entry.removed_at is None, rules.NO_ENTRY)
     what = [name for name in ("name", "national_id", "phone", "household", "grid_id") if getattr(said, name)]
@@ -118,7 +124,7 @@ def mend_resident(
 
 
 def write_phone(person_id: int, phone: str, now: datetime) -> None:
-    """A new telephone of somebody, on the roll or not. The caller's act is journalled."""
+    """Store a person's new phone number and update their search indexes. The caller writes the audit entry."""
     _seal(person_id, Details(phone=phone), now)
     db.session.flush()
     if (entry := queries.entry_of(person_id)) is not None:
@@ -134,7 +140,7 @@ def _correct_number(entry: RollEntry, number: str, why: str, now: datetime) -> N
 
 
 def _rename(person_id: int, name: str) -> None:
-    """Who is named in full, because of an office, stays so."""
+    """Update the public name, masking it unless it is currently shown in full."""
     person = db.session.get_one(Person, person_id)
     in_full = person.public_name == queries.secret(person_id, "name")
     person.public_name = name if in_full else public_name(name)
@@ -146,7 +152,8 @@ def _seal(person_id: int, said: Details, now: datetime) -> None:
     index = queries.vault().index("phone", said.phone)
     if said.phone and ending.before_new_phones({person_id: index}, now):
         new += _given_up(person_id)
-    kinds = [*(one.kind for one in new), _former(index)]  # one that is taken up again is given up no more
+    # a number taken back into use is no longer a former one
+    kinds = [*(one.kind for one in new), _former(index)]
     db.session.execute(
         delete(PersonSecret).where(PersonSecret.person_id == person_id, PersonSecret.kind.in_(kinds))
     )
@@ -157,7 +164,7 @@ def _seal(person_id: int, said: Details, now: datetime) -> None:
 
 
 def _given_up(person_id: int) -> list[sealing.Secret]:
-    """What is kept of the telephone that somebody has until now, if they have one."""
+    """Return the former-number record (blind index only) for the person's current phone, if they have one."""
     query = select(PersonSecret.blind_index).where(
         PersonSecret.person_id == person_id, PersonSecret.kind == "phone"
     )

@@ -1,4 +1,4 @@
-"""One resident put on the roll or mended at the counter: pure."""
+"""Pure rules for adding or correcting a single resident."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ WHY_NUMBER = {
     "missing": N_("原来没有登记"),
     "renewed": N_("换发了证件，号码不同"),
 }
-"""Why an identity number is corrected; the journal keeps the code."""
+"""Reasons for correcting an ID number; the audit trail stores the code."""
 REASONS = (N_("迁出本社区"), N_("去世"), N_("重复登记"))
-"""What is usually written when somebody leaves the roll."""
+"""Suggested reasons for removal from the roll."""
 DIED = re.compile(
     r"(本人)?(已经?|因病)?(去世|死亡|过世|逝世|病故|身故)了?。?|已故|(died|dead|deceased)\.?",  # zh only
     re.IGNORECASE,
 )
-"""A whole reason that says so; a longer one may be about somebody else."""
+"""Matches a reason that says only that the resident died; a longer one may be about someone else."""
 
 HERE_ALREADY = Refusal(
     "on_this_roll",
@@ -53,7 +53,10 @@ NOTHING_TO_MEND = Refusal("nothing_to_mend", N_("没有填要更正的内容。"
 
 
 def known_of(national_id: str, today: date) -> tuple[str | None, str | None]:
-    """Age band and sex as a resident identity number tells them; refused under 18."""
+    """Return the age band and sex from a national ID number, or (None, None) for other documents.
+
+    Raises `Refused` for an invalid birth date or a minor.
+    """
     part = part_of(national_id)
     if len(part) != PART:
         return None, None

@@ -1,4 +1,4 @@
-"""One resident at the counter: found, put on the roll, mended, taken off, given an account."""
+"""Staff views for a single resident: search, add, correct, remove and create an account."""
 
 from __future__ import annotations
 
@@ -35,7 +35,10 @@ __all__ = ["helped"]
 @bp.post("/c/<place>/roll/find")
 @allow("people.roll")
 def find_on_roll(place: str) -> Any:
-    """Who is meant; what was typed stands in no address and no log. One hit opens at once."""
+    """Search the roll and redirect if there is one match.
+
+    It is a POST, so that the query stays out of URLs and logs.
+    """
     community, typed = kept_by_me(place), text.clean_line(request.form.get("q", ""))[:80]
     found = search.search(community.id, typed)
     if found.only:
@@ -47,14 +50,14 @@ def find_on_roll(place: str) -> Any:
 @bp.get("/c/<place>/roll/new")
 @allow("people.add_resident")
 def add_resident(place: str) -> Any:
-    """The form for somebody new on the roll."""
+    """Show the form for adding a resident."""
     return _adding(kept_by_me(place), AddResident())
 
 
 @bp.post("/c/<place>/roll/new")
 @allow("people.add_resident")
 def add_resident_post(place: str) -> Any:
-    """Put them on it, and go on to what they came for; `begun` is what was looked for in vain, not typed again."""
+    """Add a resident and continue to assisted service. With `begun`, only prefill the form from a failed search."""
     community = kept_by_me(place)
     if "begun" in request.form:
         field, typed = field_of(request.form["begun"])
@@ -87,12 +90,12 @@ def _adding(community: Place, form: AddResident, extra: Any = ()) -> str:
 @bp.get("/c/<place>/roll/<code>")
 @allow("people.roll")
 def roll_entry(place: str, code: str) -> Any:
-    """One entry: what can be done for this person at the counter."""
+    """Show a roll entry with the actions that staff can take."""
     return _entry_page(kept_by_me(place), code)
 
 
 def _entry_page(community: Place, code: str, **more: Any) -> str:
-    """`more`: the form that was sent, with what is wrong; the others are empty."""
+    """Render the roll entry page; `more` passes a submitted form and its errors."""
     listed = queries.listed(code, community.id)
     mending = more.pop("mending", None) or MendResident(formdata=None)
     _grids(mending, community)
@@ -118,7 +121,7 @@ def _entry_page(community: Place, code: str, **more: Any) -> str:
 @bp.post("/c/<place>/roll/<code>/mend")
 @allow("people.mend_resident")
 def mend_resident(place: str, code: str) -> Any:
-    """Mend what changed."""
+    """Process the form for correcting a resident's details."""
     community, form = kept_by_me(place), MendResident()
     entry = queries.listed(code, community.id).entry
     _grids(form, community)
@@ -140,7 +143,7 @@ def mend_resident(place: str, code: str) -> Any:
 @bp.post("/c/<place>/roll/<code>/remove")
 @allow("people.remove_from_roll")
 def remove_from_roll(place: str, code: str) -> Any:
-    """Take somebody off, with a reason."""
+    """Process the form for removing a resident from the roll."""
     community, form = kept_by_me(place), RemoveFromRoll()
     entry = queries.listed(code, community.id).entry
     return handle_form(
@@ -156,7 +159,7 @@ def remove_from_roll(place: str, code: str) -> Any:
 @bp.post("/c/<place>/roll/<code>/account")
 @allow("people.open_resident_account")
 def open_resident_account(place: str, code: str) -> Any:
-    """An account for a resident who came with their document."""
+    """Process the form for creating a resident's account at the service counter."""
     community, form = kept_by_me(place), OpenResidentAccount()
     entry = queries.listed(code, community.id).entry
     return handle_form(
@@ -176,7 +179,7 @@ def open_resident_account(place: str, code: str) -> Any:
 @bp.post("/c/<place>/roll/<code>/password")
 @allow("people.reset_password")
 def reset_resident_password(place: str, code: str) -> Any:
-    """A forgotten password, set anew at the counter."""
+    """Process the form for resetting a resident's password at the service counter."""
     community, form = kept_by_me(place), ResetPassword()
     listed = queries.listed(code, community.id)
 

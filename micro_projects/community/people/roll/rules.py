@@ -1,4 +1,4 @@
-"""The lines of a roll file (名册): what a good one looks like. Pure; which people are known is told."""
+"""Pure validation of the rows of a roll file (名册)."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ OF_AGE = 18
 LONGEST_HOUSEHOLD = 30
 _COLLECTIVE = ("集体", "集体户", "集体户口")  # zh only
 AGE_BANDS = {"18_34": (18, 34), "35_49": (35, 49), "50_64": (50, 64), "65_up": (65, 200)}
-"""Ages in whole years, both ends included; what draws with quotas are balanced by."""
+"""Inclusive age ranges, used to balance quota draws."""
 
 WRONG_ROLL = Refusal(
     "wrong_roll",
@@ -57,7 +57,7 @@ _WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 
 @dataclass(frozen=True, slots=True)
 class RollLine:
-    """One good line; `grid_id` is None when the file names no grid."""
+    """A parsed row; `grid_id` is None if it names no grid."""
 
     line: int
     name: str
@@ -68,15 +68,15 @@ class RollLine:
     age_band: str | None = None
     sex: str | None = None
     home: tuple[str, ...] = ()
-    """Estate, building, staircase and address, where the file has any of them: not kept."""
+    """Estate, building, staircase and address, if the file has such columns; not stored."""
     door: str = ""
-    """The household as the file writes it, where the building or the grid was put before that."""
+    """The household as written in the file, if a building or grid was prefixed to it."""
     bare: bool = False
-    """Whether it is a door's number and no more, which any grid may have."""
+    """Whether the household is only a door number, which may recur in other grids."""
 
 
 def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[list[RollLine], list[Fault]]:
-    """Good lines and every fault. `grids` gives the id of each grid by code and by name."""
+    """Validate the rows; return a line for every row, and all faults. `grids` maps grid codes and names to ids."""
     good: list[RollLine] = []
     faults: list[Fault] = []
     seen: dict[str, int] = {}
@@ -120,17 +120,19 @@ def _home(cells: Mapping[str, str]) -> tuple[str, ...]:
 
 
 def is_none(household: str) -> bool:
-    """Whether it names no home that people share."""
+    """Return whether a household value is a placeholder or a collective registration (集体户) rather than a shared
+    home.
+    """
     return says_none(household) or household in _COLLECTIVE
 
 
 def age_band(age: int) -> str | None:
-    """The band of an age in whole years; None below 18."""
+    """Return the `AGE_BANDS` key for an age in years, or None below 18."""
     return next((band for band, (least, most) in AGE_BANDS.items() if least <= age <= most), None)
 
 
 def _known_of(number: str, today: date) -> tuple[str | None, str | None]:
-    """Age band and sex as an 18-digit resident identity number tells them (GB 11643); of any other number nothing."""
+    """Return the age band and sex from an 18-digit national ID number (GB 11643); (None, None) for other numbers."""
     if not RESIDENT_ID.fullmatch(number):
         return None, None
     age = _age(number, today)
@@ -147,7 +149,9 @@ def _age(number: str, today: date) -> int | None:
 
 
 def _of_resident(number: str, today: date) -> list[str]:
-    """What is wrong with an 18-digit resident identity number (GB 11643): its check digit, or the age it tells."""
+    """Return the errors of an 18-digit national ID number (GB 11643): a wrong check digit or birth date, or under
+    18.
+    """
     total = sum(int(digit) * weight for digit, weight in zip(number, _WEIGHTS, strict=False))
     if "10X98765432"[total % 11] != number[17]:
         return [_CHECK]
@@ -158,5 +162,5 @@ def _of_resident(number: str, today: date) -> list[str]:
 
 
 def without_number(lines: Sequence[RollLine]) -> list[Fault]:
-    """Lines that do not say who somebody is."""
+    """Return a fault for each line without an ID number."""
     return [Fault(line.line, _NO_NUMBER) for line in lines if not line.national_id]

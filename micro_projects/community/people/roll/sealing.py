@@ -1,4 +1,4 @@
-"""Everything slow about putting people on a roll, done before the act: keys made, fields sealed."""
+"""Generate keys and encrypt fields for a roll import, before the write lock is taken."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from micro_projects.kernel.text import public_name
 
 @dataclass(frozen=True, slots=True)
 class Secret:
-    """One field as `person_secret` keeps it."""
+    """A personal field as stored in `person_secret`."""
 
     kind: str
     ciphertext: bytes | None
@@ -25,14 +25,14 @@ class Secret:
 
 @dataclass(frozen=True, slots=True)
 class Newcomer:
-    """Somebody new on a roll, ready to be written. `person_id` when they are known already."""
+    """A new resident, encrypted and ready to insert. `person_id` is set if the person already exists."""
 
     line: RollLine
     code: str
-    """Their entry's."""
+    """The new roll entry's code."""
     person_id: int | None = None
     leaves: int | None = None
-    """Their entry on another community's roll."""
+    """Id of their entry on another community's roll, to be removed."""
     token: str = ""
     shown: str = ""
     wrapped: bytes = field(default=b"", repr=False)
@@ -41,17 +41,17 @@ class Newcomer:
 
 @dataclass(frozen=True, slots=True)
 class Mended:
-    """Somebody whose details change; `secrets` take the place of those of their kinds."""
+    """A changed resident; `secrets` replace the stored fields of the same kinds."""
 
     changed: Changed
     shown: str
-    """The public name, when the name was mended; else empty."""
+    """The new public name, or "" if the name is unchanged."""
     secrets: Sequence[Secret]
 
 
 @dataclass(frozen=True, slots=True)
 class Coming:
-    """Somebody who will be on the roll: known already or not, on another roll still or not."""
+    """A resident to add, with their existing person id and their entry on another roll, if any."""
 
     line: RollLine
     number: bytes
@@ -60,7 +60,7 @@ class Coming:
 
 
 def coming(renewal: Renewal, arrivals: bool) -> list[Coming]:
-    """The new of a comparison; those on another roll only with `arrivals`."""
+    """Return the residents to add; those on another community's roll are included only with `arrivals`."""
     found = []
     for one in renewal.comparison.new:
         number = one.number or b""
@@ -72,12 +72,15 @@ def coming(renewal: Renewal, arrivals: bool) -> list[Coming]:
 
 
 def newcomers(renewal: Renewal, arrivals: bool) -> list[Newcomer]:
-    """The same, ready to be written."""
+    """Return the residents to add (see `coming`), encrypted and ready to insert."""
     return [newcomer(one, renewal.keys.get(one.person_id or 0)) for one in coming(renewal, arrivals)]
 
 
 def newcomer(one: Coming, key: Key | None = None) -> Newcomer:
-    """Somebody ready to be written; with their `key`, what is known of them is written anew."""
+    """Encrypt a resident's fields for insertion.
+
+    An existing person's ID and phone numbers are rewritten only if `key` is given.
+    """
     line, person, leaves = one.line, one.person_id, one.leaves
     code = secrets.token_urlsafe(9)
     if person is not None:
@@ -95,7 +98,7 @@ def newcomer(one: Coming, key: Key | None = None) -> Newcomer:
 
 
 def mended(renewal: Renewal, some: Sequence[Changed] | None = None) -> list[Mended]:
-    """Those (or `some`) whose details change, their new ones sealed; nobody who was erased meanwhile."""
+    """Encrypt the new details of all changed residents, or only of `some`, skipping erased people."""
     found = []
     for one in (*renewal.comparison.changed, *renewal.comparison.older) if some is None else some:
         if one.was.person_id not in renewal.keys:
@@ -118,7 +121,10 @@ def mended(renewal: Renewal, some: Sequence[Changed] | None = None) -> list[Mend
 
 
 def sealed(wrapped: bytes, *, name: str = "", national_id: str = "", phone: str = "") -> list[Secret]:
-    """Fields as they are kept; empty ones are left out. Of an identity number a part is, and the keyed hash of all."""
+    """Encrypt and index the non-empty fields under a wrapped key.
+
+    An ID number is indexed in full but encrypted only in part.
+    """
     vault, found = queries.vault(), []
     seal = vault.sealer(wrapped)
     if name:
@@ -133,27 +139,30 @@ def sealed(wrapped: bytes, *, name: str = "", national_id: str = "", phone: str 
 
 @dataclass(frozen=True, slots=True)
 class Ahead:
-    """People who are written already and come in force together."""
+    """Identifies the staged entries that are activated together."""
 
     mark: str
-    """Why their entries are not in force yet."""
+    """The `removed_reason` that marks them as staged."""
     first_entry: int
-    """No entry of theirs has a smaller id."""
+    """Lower bound of their ids."""
 
 
 @dataclass(frozen=True, slots=True)
 class Ready:
-    """A comparison with all that is slow about it done."""
+    """A roll import with all encryption done, ready to apply."""
 
     renewal: Renewal
     newcomers: Sequence[Newcomer]
     mended: Sequence[Mended]
     leave: bool
-    """Whether who is not in the file leaves the roll."""
+    """Whether residents not in the file are removed."""
     ahead: Ahead | None = None
-    """With it, `newcomers` are written already, and those who changed are mended afterwards."""
+    """If set, `newcomers` are already staged, and changed residents are updated afterwards."""
 
 
 def ready(renewal: Renewal, *, leave: bool, arrivals: bool) -> Ready:
-    """Seal; `arrivals`: who stands on another community's roll comes over."""
+    """Encrypt everything that an import will write.
+
+    `leave` removes absent residents; `arrivals` transfers people from other rolls.
+    """
     return Ready(renewal, newcomers(renewal, arrivals), mended(renewal), leave)

@@ -1,4 +1,4 @@
-"""Finding somebody on a community's roll by whatever was typed, and telling apart those who look alike."""
+"""Search a community's roll by full or partial personal details."""
 
 from __future__ import annotations
 
@@ -21,33 +21,33 @@ from micro_projects.kernel.refusal import require
 
 SHOWN = 20
 LOOKED_AT = 300
-"""So many are compared with what was typed; who types less is asked for more."""
+"""Maximum candidates decrypted per search; beyond that, the user is asked to be more specific."""
 _MOST_ROWS = 5_000
 _NUMBER = 7
-"""Digits that are no household."""
+"""Length from which digits are an ID or phone number rather than a household."""
 
 
 @dataclass(frozen=True, slots=True)
 class Hit:
-    """Somebody as a list shows them: masked, and with what tells them from another of the same name."""
+    """A search result: masked, but with enough detail to distinguish people with the same name."""
 
     entry: RollEntry
     name: str
-    """As the public sees it."""
+    """The public name."""
     token: str
-    """The person's, for addresses."""
+    """The person's URL token."""
     login: str | None
     grid: str | None
     born: str
     tail: str
-    """The last four of the identity number."""
+    """Last four characters of the ID number."""
     phone: str
-    """The last four of the telephone."""
+    """Last four digits of the phone number."""
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """Who was found; `more`: too many to show, one digit or character more tells them apart."""
+    """The results of a search; `more` means that there were too many to show."""
 
     typed: str
     hits: Sequence[Hit]
@@ -56,17 +56,17 @@ class Found:
 
     @property
     def only(self) -> Hit | None:
-        """The one who fits, when it can be nobody else."""
+        """Return the single unambiguous match, or None."""
         return self.hits[0] if len(self.hits) == 1 and not self.more else None
 
 
 def search(place_id: int, typed: str) -> Found:
-    """By identity number, telephone, name, initials or household, whole or half; several words narrow it down."""
+    """Search a roll by full or partial ID number, phone, name, pinyin initials or household. All words must match."""
     return several(place_id, [typed])[0]
 
 
 def several(place_id: int, typed: Sequence[str]) -> list[Found]:
-    """The same for each line of a list. Four statements, each by an index, however long roll and list."""
+    """Run `search` for each text in `typed`, with four indexed queries in total."""
     whole = _whole(place_id, typed)
     asked = {line: [clue_rules.ways(word) for word in _words(line)] for line in typed if line not in whole}
     wanted = {clue for ways in asked.values() for word in ways for way in word for clue in way.clues}
@@ -89,27 +89,30 @@ def several(place_id: int, typed: Sequence[str]) -> list[Found]:
 
 
 def by_number(place_id: int, typed: str) -> RollEntry | None:
-    """Whose whole identity number or telephone it is; refused when several on this roll have that telephone."""
+    """Return the roll entry with this full ID or phone number, or None.
+
+    Raises `Refused` (422) if several residents match.
+    """
     ids = _whole(place_id, [typed]).get(typed, set())
     require(len(ids) < 2, SHARED_PHONE)
     return db.session.get_one(RollEntry, ids.pop()) if ids else None
 
 
 def _words(typed: str) -> list[str]:
-    """What was typed, word by word; a number written in groups (138 6796) is one."""
+    """Split a search into at most six words, joining a number typed in groups (138 6796)."""
     words = text.clean_line(typed).split()[:6]
     joined = "".join(words)
     return [joined] if len(joined) >= _NUMBER and joined[:-1].isdigit() else words
 
 
 def _meant(ways: Sequence[Sequence[Way]], led: Mapping[str, set[int]]) -> set[int]:
-    """The entries to which every word leads in one of its meanings."""
+    """Return the ids of the entries that match every word in at least one interpretation."""
     each = [{one for way in word for one in _of_way(way, led)} for word in ways]
     return set.intersection(*each) if each else set()
 
 
 def _likeliest(ids: set[int], ways: Sequence[Sequence[Way]], led: Mapping[str, set[int]]) -> list[int]:
-    """Those to compare: of a large house, first who has the room's number too."""
+    """Return up to `LOOKED_AT` candidate ids, those matching the most clues first."""
     behind = [led[clue] for word in ways for way in word for clue in way.clues]
     return sorted(ids, key=lambda one: (-sum(one in some for some in behind), one))[:LOOKED_AT]
 
@@ -123,7 +126,7 @@ def _fits(entry_id: int, known: Known, ways: Sequence[Way], led: Mapping[str, se
 
 
 def _whole(place_id: int, typed: Iterable[str]) -> dict[str, set[int]]:
-    """Where an identity number or a telephone was typed whole: whose it is."""
+    """Return the matching roll entry ids for each text that is a full ID or phone number."""
     vault, lines = queries.vault(), {}
     for line in typed:
         for kind in ("national_id", "phone"):
@@ -146,14 +149,14 @@ def _whole(place_id: int, typed: Iterable[str]) -> dict[str, set[int]]:
 
 
 def listed(place_id: int, code: str) -> Hit:
-    """One entry in force, by its code; refused (404) when there is none."""
+    """Return a current roll entry, by code, as a search result. Raises `Refused` (404) if there is none."""
     found = of_codes(place_id, [code])
     require(found, NO_ENTRY)
     return found[0]
 
 
 def of_codes(place_id: int, codes: Collection[str]) -> list[Hit]:
-    """Entries in force by their codes; two statements."""
+    """Return the current roll entries with these codes as search results, in two queries."""
     rows = _rows(RollEntry.code.in_(codes) & (RollEntry.place_id == place_id))
     secrets = clues.opened([row[0].person_id for row in rows.values()])
     return [_hit(row, clues.known(row[0], secrets[row[0].person_id])) for row in rows.values()]

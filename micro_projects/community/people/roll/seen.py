@@ -1,4 +1,4 @@
-"""Whether anything about who stands on a roll changed since it was read: what was made ready may be out of date."""
+"""Optimistic concurrency for rolls: use the audit trail to detect changes since a roll was read."""
 
 from __future__ import annotations
 
@@ -21,23 +21,26 @@ ACTS = (
 
 
 def get_last_audit_id() -> int:
-    """The journal's last number; read it before the roll."""
+    """Return the latest audit entry id (0 if none). Call this before reading the roll."""
     return db.session.scalar(select(func.max(JournalEntry.id))) or 0
 
 
 def same(since: int) -> bool:
-    """Within an act: whether nobody was put on a roll, taken off or mended after `since`."""
+    """Return whether no roll has changed after the audit entry `since`.
+
+    Conclusive only inside a write transaction.
+    """
     query = select(JournalEntry.id).where(JournalEntry.id > since, JournalEntry.act.in_(ACTS))
     return db.session.scalar(query.limit(1)) is None
 
 
 def require_same(since: int) -> None:
-    """Within an act: refuse when the roll is not the same."""
+    """Raise `Refused` if any roll has changed after the audit entry `since`. Call inside the write transaction."""
     require(same(since), ROLL_MOVED)
 
 
 def mended(since: int) -> set[int]:
-    """The entries that somebody mended after `since`."""
+    """Return the ids of the roll entries corrected after the audit entry `since`."""
     query = select(JournalEntry.facts).where(
         JournalEntry.id > since, JournalEntry.act == "people.mend_resident"
     )

@@ -1,11 +1,11 @@
-"""The columns of a roll (名册) as offices head them. Pure."""
+"""The columns of a roll file (名册) and their accepted headings."""
 
 from __future__ import annotations
 
 from micro_projects.tables import Column, Table, kinds
 
 MOST = 200_000
-"""People in a file."""
+"""Maximum people per file."""
 
 _BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_up", "65+": "65_up"}
 _SEXES = {"女": "female", "女性": "female", "f": "female", "男": "male", "男性": "male", "m": "male"}
@@ -46,7 +46,7 @@ HOME = Table(
         Column("address", "住址", kinds.TEXT, "现住址 居住地址 现居住地址 家庭住址 家庭地址 详细地址 地址"),
     )
 ).by_key
-"""What else a file may say of where somebody lives: it tells households apart."""
+"""Optional address columns, used only to distinguish households."""
 WITH_HOME = Table((*ROLL.columns, *HOME.values()), most=MOST)
 DOORS = ("门牌号", "门牌", "房号", "房间号", "室号")
-"""Headings of a number that every building may have."""
+"""Headings of door numbers, which recur in every building."""

@@ -1,4 +1,4 @@
-"""The roll: a worker's list, and where one stands oneself."""
+"""Views of the roll: the staff list and the user's own entry."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ from micro_projects.web.paging import SIZE, after_id, page
 @bp.get("/roll")
 @allow("people.roll_check")
 def roll_check() -> Any:
-    """Whether I stand on a roll, and where."""
+    """Show the user whether and where they are on a roll."""
     return render_template("community/people/roll/roll_check.html", entry=queries.my_entry(get_actor().id))
 
 
 @bp.get("/c/<place>/roll")
 @allow("people.roll")
 def roll(place: str) -> Any:
-    """A community's roll, for those who keep it."""
+    """List a community's roll for its staff, optionally filtered by household."""
     community = kept_by_me(place)
     household = text.clean_line(request.args.get("household", ""))[:30]
     rows = page(queries.roll_page(community.id, after_id(), SIZE + 1, household), lambda row: row[0].id)
@@ -48,14 +48,14 @@ def roll(place: str) -> Any:
 @bp.get("/c/<place>/roll/sample.csv")
 @allow("people.roll")
 def roll_sample(place: str) -> Any:
-    """An empty file with the right headings."""
+    """Download the CSV template for a roll import."""
     answer = Response("\ufeff" + roll_file.SAMPLE, mimetype="text/csv")
     save_as(answer, "roll.csv")
     return answer
 
 
 def kept_by_me(code: str) -> Place:
-    """The community, when its roll is mine to keep; refused otherwise."""
+    """Return the community with this code. Raises `Refused` (403) unless the current user may manage its roll."""
     community = places.community(code)
     require(may(get_actor(), "people.roll", community.id, community.path), NOT_ALLOWED)
     return community

@@ -1,4 +1,4 @@
-"""Somebody whom the city's identity vouches for gets into their account, or into a first one."""
+"""Find or create the account of a person authenticated by single sign-on."""
 
 from __future__ import annotations
 
@@ -29,7 +29,11 @@ CLOSED = Refusal(
 
 
 def account_of(by: Actor, national_id: str, no_password: str, now: datetime) -> Account:
-    """The account of an identity number; a first one is called by a number. Nobody knows `no_password`."""
+    """Return the account for an ID number, creating it with a numeric login and the unusable hash `no_password` if
+    needed.
+
+    Raises `Refused` (403) if the person is unknown or their account was closed.
+    """
     permit(by, "people.sign_in", 0, "")
     person_id = require_found(queries.person_with("national_id", national_id), NOT_KNOWN)
     account = db.session.get(Account, person_id)
@@ -37,7 +41,8 @@ def account_of(by: Actor, national_id: str, no_password: str, now: datetime) -> 
         require(account.closed_at is None, NOT_KNOWN)
         return account
     require(not was_closed(person_id), CLOSED)
-    if account is not None and queries.has_two_step(person_id):  # its password ended with an office
+    # its password was cleared when a role was granted
+    if account is not None and queries.has_two_step(person_id):
         require(account.closed_at is None, NOT_KNOWN)
         return account
     journal.write_audit_entry(by, "people.open_by_identity", None, now, on_behalf_of=person_id)

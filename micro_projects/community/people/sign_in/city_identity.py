@@ -1,4 +1,4 @@
-"""The city's own identity (OpenID Connect), where the settings name one: who it says that somebody is."""
+"""OpenID Connect client for the city's single sign-on, if configured."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.tables import kinds
 from micro_projects.tables.columns import CellError, ColumnFormat
 
 SECONDS = 10
-"""So long the provider may take to answer."""
+"""Provider timeout, in seconds."""
 NOT_SET = Refusal("no_city_identity", N_("这里没有接入城市统一身份认证。"), N_("请用账号和密码登录。"), 404)
 NOT_DONE = Refusal(
     "city_identity_failed",
@@ -24,13 +24,16 @@ T = TypeVar("T")
 
 
 def redirected(address: str) -> Any:
-    """On to the provider, which sends the person back to `address`."""
+    """Return a redirect to the identity provider, which sends the user back to the URL `address`."""
     client = _client()
     return _asked(lambda: client.authorize_redirect(address))
 
 
 def national_id() -> str:
-    """The identity number of whom the provider just sent back. Authlib checks signature, nonce and addressee."""
+    """Complete the OIDC callback and return the user's national ID number. Raises `Refused` (502) on failure.
+
+    Authlib verifies the signature, nonce and audience.
+    """
     client, settings = _client(), current_app.extensions["settings"]
     claims = _asked(lambda: _claims(client, settings))
     try:
@@ -63,11 +66,11 @@ def _claims(client: Any, settings: Any) -> dict[str, Any]:
 
 
 def _client() -> Any:
-    """Authlib's client; refused (404) where no provider is set."""
+    """Return the cached Authlib client. Raises `Refused` (404) if no provider is configured."""
     settings, kept = current_app.extensions["settings"], current_app.extensions
     require(settings.oidc_issuer, NOT_SET)
     if "city_identity" not in kept:
-        from authlib.integrations.flask_client import OAuth  # only where it is set: it takes long to load
+        from authlib.integrations.flask_client import OAuth  # slow to import, and only needed with OIDC
 
         kept["city_identity"] = OAuth(current_app._get_current_object()).register(  # type: ignore[attr-defined]
             "city",
@@ -84,7 +87,7 @@ def _client() -> Any:
 
 
 def _asked(ask: Callable[[], T]) -> T:
-    """What the provider answers; refused when it does not, or not as it should."""
+    """Return `ask()`, turning provider and protocol errors into `Refused` (502)."""
     from authlib.common.errors import AuthlibBaseError
     from joserfc.errors import JoseError
     from requests import RequestException

@@ -1,4 +1,4 @@
-"""Signing in with the city's own identity: there, and back."""
+"""Views for single sign-on (OIDC)."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ VOUCHED = Actor(None, "统一身份认证的人")  # zh only
 @bp.get("/sign-in/city")
 @allow("people.sign_in")
 def sign_in_by_city() -> Any:
-    """To the provider's own page."""
+    """Redirect to the identity provider's sign-in page."""
     session[NEXT] = request.args.get("next", "")
     base: str = current_app.extensions["settings"].base_url
     return city_identity.redirected(base + url_for("people.back_from_city"))
@@ -31,7 +31,7 @@ def sign_in_by_city() -> Any:
 @bp.get("/sign-in/city/back")
 @allow("people.sign_in")
 def back_from_city() -> Any:
-    """Signed in, as with a password: whoever has a second step is asked for it here too."""
+    """Handle the OIDC callback and sign the user in, asking for a two-step code if they have enabled it."""
     national_id, next_page = city_identity.national_id(), session.pop(NEXT, "")
     no_password = hash_password(secrets.token_urlsafe(32))
     with begin_write() as at:

@@ -1,4 +1,4 @@
-"""Who is signed in: the session's person with roles and roll, loaded in one statement per request."""
+"""The Flask-Login user, loaded with its roles and roll entry in one query per request."""
 
 from __future__ import annotations
 
@@ -15,11 +15,10 @@ from micro_projects.web.converters import parse_integer
 
 
 class SignedIn(UserMixin):  # type: ignore[misc]
-    """What Flask-Login holds; its id is ``person:epoch``, so that a changed password ends older sign-ins.
+    """The Flask-Login user. Its id is ``person:epoch``, so that a password change invalidates older sessions.
 
-    Behind it stands since when, in seconds since 1970, after signing in with a code as well (`two_steps`). Where the
-    application asks for that, who came without acts as the resident they are: the offices of `two_step_rules.OFFICES`
-    are `resting` in `actor`, and held in `full`.
+    After two-step verification, its Unix time (`two_steps`) is appended. If verification is required but missing,
+    the roles in `two_step_rules.OFFICES` are `resting` in `actor`; `full` always has all roles.
     """
 
     def __init__(self, actor: Actor, epoch: int, two_steps: int | None) -> None:
@@ -43,7 +42,7 @@ def _without_offices(actor: Actor) -> Actor:
 
 
 def load(session_id: str) -> SignedIn | None:
-    """The signed-in person of a session, or None when it ended."""
+    """Load the user for a Flask-Login id; None if it is malformed, invalidated or expired."""
     person_id, epoch, two_steps = (*session_id.split(":"), "", "")[:3]
     if parse_integer(person_id) is None or parse_integer(epoch) is None:
         return None
@@ -56,9 +55,9 @@ def load(session_id: str) -> SignedIn | None:
 
 
 def named() -> tuple[int, int] | None:
-    """The person and epoch that this request's session names, for an act that asks itself whether they still hold.
+    """Return the session's unverified (person id, epoch), for fast paths that verify them in their own transaction.
 
-    None for nobody, and for who came with a code: whether that still holds depends on their offices.
+    Returns None for anonymous users and for two-step sessions, whose validity depends on their roles.
     """
     person_id, _, epoch = str(session.get("_user_id", "")).partition(":")
     return (

@@ -1,4 +1,4 @@
-"""Two-step sign-in: set up, used, stopped. The secret lies under the person's own key, spare codes as hashes."""
+"""Enable, check and disable two-step verification. The TOTP secret is encrypted and recovery codes are hashed."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
 
 SECRET, LAST, SPARE = "two_step", "two_step_last", "two_step_spare"
-"""Kinds of `PersonSecret`: the secret, the last step whose code was used, and spare codes with a number behind."""
+"""`PersonSecret` kinds: the TOTP secret, the last time step used, and the prefix of the numbered recovery codes."""
 
 
 def set_up(by: Actor, secret: str, typed: str, now: datetime, real: datetime | None = None) -> list[str]:
-    """From now on a code as well as the password; another phone takes the place of the one before. The spare codes.
+    """Enable two-step verification with `secret`, replacing any earlier one, and return new recovery codes.
 
-    Every sign-in so far ends: from one by the password alone, somebody could put in a phone of their own.
-    `real`: the time that phones tell, where `now` may be a demo's.
+    Raises `Refused` unless `typed` is the current code. All sessions end, since a password-only one could enrol
+    another device. `real` is the real time if `now` is a demo's.
     """
     permit(by, "people.two_step", 0, "")
     step = rules.step_of(secret, typed, real or now) if rules.is_secret(secret) else None
@@ -43,14 +43,17 @@ def set_up(by: Actor, secret: str, typed: str, now: datetime, real: datetime | N
 
 
 def stop(by: Actor, now: datetime) -> None:
-    """The password alone again. Ask for a code first."""
+    """Disable the actor's two-step verification. The caller must check a code first."""
     permit(by, "people.two_step", 0, "")
     forget(by.id)
     journal.write_audit_entry(by, "people.stop_two_step", None, now)
 
 
 def fits(person_id: int, typed: str, now: datetime) -> bool:
-    """Whether a code opens the account; it never does again. Call inside an act, with the time that phones tell."""
+    """Return whether `typed` is a valid TOTP or recovery code, and consume it.
+
+    Call inside a write transaction, with the real time.
+    """
     secret = queries.secret(person_id, SECRET)
     step = rules.step_of(secret, typed, now) if secret else None
     if step is not None:
@@ -71,7 +74,7 @@ def fits(person_id: int, typed: str, now: datetime) -> bool:
 
 
 def forget(person_id: int) -> None:
-    """Nothing is left of it."""
+    """Delete a person's TOTP secret and recovery codes."""
     db.session.execute(_own(person_id, PersonSecret.kind.startswith(SECRET)))
 
 

@@ -1,6 +1,6 @@
-"""Two-step sign-in: whose offices need it, and the codes. Pure.
+"""Pure rules for two-step verification: the roles that need it, and TOTP codes.
 
-RFC 6238 as every authenticator app has it: SHA-1, six digits, a new code each 30 seconds.
+This is RFC 6238 with the parameters of common authenticator apps: SHA-1, six digits, 30 seconds.
 """
 
 from __future__ import annotations
@@ -20,14 +20,14 @@ OFFICES = frozenset({"worker", "committee", "affairs", "officer", "district", "f
 """Roles that decide, pay, count or administer."""
 SECONDS = 30
 DRIFT = 1
-"""Steps a phone's clock may be off (RFC 6238 §5.2)."""
+"""Time steps of clock drift allowed (RFC 6238 §5.2)."""
 SPARE = 10
-"""Spare codes for the day the phone is lost, each good once."""
+"""Number of single-use recovery codes."""
 TRIES = 5
 WORKING_DAY = timedelta(hours=12)
-"""So long an office's sign-in lasts: who pays or publishes has given password and code that day (ASVS 5.0, 7.3.2)."""
+"""Maximum age of a two-step session for these roles (ASVS 5.0, 7.3.2)."""
 HALF_WAY = timedelta(minutes=10)
-"""So long the password just given counts while the code is looked for."""
+"""Time allowed between the password and the code."""
 
 WRONG_CODE = Refusal(
     "wrong_sign_in_code",
@@ -38,27 +38,27 @@ WRONG_CODE = Refusal(
 
 
 def fresh_secret() -> str:
-    """160 random bits, as apps take them: 32 characters of RFC 4648 base32."""
+    """Return a new 160-bit TOTP secret as 32 characters of RFC 4648 base32."""
     return base64.b32encode(secrets.token_bytes(20)).decode()
 
 
 def is_secret(text: str) -> bool:
-    """Whether it is one of ours: it comes back from a form."""
+    """Return whether submitted text has the format of a `fresh_secret`."""
     return len(text) == 32 and set(text) <= set("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")
 
 
 def address(secret: str, login: str, issuer: str) -> str:
-    """What the square code says to the app."""
+    """Return the ``otpauth://`` provisioning URI for the setup QR code."""
     return _totp(secret).get_provisioning_uri(login, issuer)
 
 
 def code(secret: str, step: int) -> str:
-    """The six digits of a step: whole 30 seconds since 1970."""
+    """Return the six-digit TOTP code for a time step (Unix time divided by 30)."""
     return _totp(secret).generate(step * SECONDS).decode()
 
 
 def step_of(secret: str, typed: str, now: datetime) -> int | None:
-    """The step whose code was typed, if it is about now."""
+    """Return the time step within `DRIFT` of `now` whose code equals `typed`, or None."""
     present = int(now.timestamp()) // SECONDS
     plain = base32.normalize_code(typed).encode()
     steps = range(present - DRIFT, present + DRIFT + 1)
@@ -66,7 +66,7 @@ def step_of(secret: str, typed: str, now: datetime) -> int | None:
 
 
 def spare_codes() -> list[str]:
-    """A fresh set, 40 bits each, for paper."""
+    """Return a new set of printable recovery codes of 40 bits each."""
     return [base32.grouped(base32.written(secrets.randbits(40), 8), 4) for _ in range(SPARE)]
 
 

@@ -1,4 +1,4 @@
-"""Two-step sign-in: the page for the code, and setting it up or stopping it."""
+"""Sign-in helpers, and the views for two-step verification."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ HALF = "half_signed_in"
 
 
 def tried(login: str, account: Account | None, password: str) -> bool:
-    """Whether it is the account's password. A wrong one counts; refused for a while after too many from here."""
+    """Return whether the password is correct, recording a failure. Raises `Refused` (429) over the rate limit."""
     address = request.remote_addr or ""
     minutes = compute_wait_minutes(
         queries.attempts(actions.attempt_keys(login, address), now() - WINDOW), now()
@@ -47,7 +47,7 @@ def tried(login: str, account: Account | None, password: str) -> bool:
 
 
 def not_own_password(account: Account, password: str) -> list[str]:
-    """The same for somebody who is signed in, as a field's errors: the browser may have been left open."""
+    """Recheck a signed-in user's password and return the field errors; empty if it is correct."""
     try:
         return [] if tried(account.login, account, password) else [translate_refusal(WRONG_SIGN_IN, {})[0]]
     except Refused as refused:
@@ -55,7 +55,9 @@ def not_own_password(account: Account, password: str) -> list[str]:
 
 
 def enter(account: Account, next_page: str, two_steps: int | None = None) -> Any:
-    """The person is in, on the page they came for or begin at. Whose office waits for the second step is led there."""
+    """Sign the user in and redirect to `next_page` or their start page, or to two-step setup if their role requires
+    it.
+    """
     signed_in = let_in(account, two_steps)
     if signed_in.held_back:
         return redirect(url_for("people.two_step"), 303)
@@ -64,7 +66,10 @@ def enter(account: Account, next_page: str, two_steps: int | None = None) -> Any
 
 
 def let_in(account: Account, two_steps: int | None = None) -> SignedIn:
-    """The person is in: the session rotates."""
+    """Audit the sign-in, start a fresh session and return its user.
+
+    `two_steps` is the Unix time of code verification.
+    """
     with begin_write() as at:
         actor = queries.actor(account.person_id, at)
         assert actor is not None
@@ -76,7 +81,7 @@ def let_in(account: Account, two_steps: int | None = None) -> SignedIn:
 
 
 def ask_code(account: Account, next_page: str) -> Any:
-    """The password was right; now the code."""
+    """Record in the session that the first factor passed, and redirect to the code page."""
     session.clear()
     session[HALF] = [account.person_id, account.epoch, now().isoformat()]
     return redirect(url_for("people.sign_in_code", next=next_page or None), 303)
@@ -85,7 +90,7 @@ def ask_code(account: Account, next_page: str) -> Any:
 @bp.route("/sign-in/code", methods=["GET", "POST"])
 @allow("people.sign_in")
 def sign_in_code() -> Any:
-    """The second step."""
+    """Ask for the two-step verification code and complete the sign-in."""
     account = _half_way()
     if account is None:
         return redirect(url_for("people.sign_in", next=request.args.get("next")), 303)
@@ -108,7 +113,10 @@ def _half_way() -> Account | None:
 
 
 def _checked(person_id: int, typed: str) -> int:
-    """When a code was right, in seconds. Refuse a wrong one, and all for a while after too many; tries are kept."""
+    """Verify a two-step code and return the Unix time.
+
+    Raises `Refused` if it is wrong, which is recorded, or rate-limited.
+    """
     key = queries.vault().index("attempt", f"code|{person_id}")
     with begin_attempt() as at:
         minutes = compute_wait_minutes(queries.attempts([key], at - WINDOW), at, rules.TRIES)
@@ -123,7 +131,7 @@ def _checked(person_id: int, typed: str) -> int:
 @bp.route("/account/two-step", methods=["GET", "POST"])
 @allow("people.two_step")
 def two_step() -> Any:
-    """Setting it up, or again with another phone."""
+    """Show and process the setup of two-step verification, also for a new phone."""
     form = SetUpTwoStep()
     if not form.is_submitted() or not rules.is_secret(form.secret.data or ""):
         form.secret.data = rules.fresh_secret()
@@ -155,7 +163,7 @@ def two_step() -> Any:
 @bp.get("/account/two-step/codes")
 @allow("people.two_step")
 def spare_codes() -> Any:
-    """The spare codes that were just made, for a quarter of an hour."""
+    """Show the newly generated recovery codes; available for 15 minutes."""
     codes = read_secret(url_for("people.spare_codes"), now())
     if codes is None:
         return redirect(url_for("people.two_step"), 303)
@@ -165,7 +173,7 @@ def spare_codes() -> Any:
 @bp.post("/account/two-step/stop")
 @allow("people.two_step")
 def stop_two_step() -> Any:
-    """The password alone again."""
+    """Disable the user's two-step verification after checking a code."""
     _checked(get_actor().id, StopTwoStep().code.data or "")
     with begin_write() as at:
         steps.stop(get_actor(), at)
