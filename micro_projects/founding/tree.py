@@ -150,7 +150,12 @@ class Tree:
         return code
 
     def _wrong(self, row: Line, key: Key, street: str, community: str) -> bool:
+        """Record a fault and return True if an area row has a bad name, lacks a parent, is a duplicate or puts a
+        community in two subdistricts.
+        """
+
         def fault(why: str, **facts: object) -> bool:
+            """Record a fault for this row and return True."""
             self.faults.append(Remark(row.sheet, row.line, why, facts))
             return True
 
@@ -168,7 +173,9 @@ class Tree:
         return False
 
     def find(self, typed: str, under: Key = ()) -> Key | Remark:
-        """The place an office means: by code, by name, by its whole name, or by its bare name; else what is wrong."""
+        """Return the key of the area below `under` that matches a code or name, or a `Remark` if none or several
+        match.
+        """
         if self._named != len(self.codes):
             self._names, self._named = Names(self.codes), len(self.codes)
         fits = self._names.found(typed, under)

@@ -1,4 +1,4 @@
-"""The one page of a database without a district; and the same way for whatever is added later."""
+"""Views for first-run setup and for later additions from a workbook."""
 
 from __future__ import annotations
 
@@ -37,13 +37,13 @@ from micro_projects.web.transactions import begin_write
 
 _KEPT = "founding"
 _ENTRANCES = frozenset({"front.home", "front.help_page", "people.sign_in", "notices.logs"})
-"""Where somebody may arrive at a database without a district: all of them lead to the first page."""
+"""Entry pages that redirect to setup while there is no district."""
 _XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
 
 @bp.before_app_request
 def nothing_yet() -> Any:
-    """Lead to the first page until there is a district; asked once per process after that."""
+    """Redirect entry pages to setup until a district exists. Once it does, the process stops checking."""
     if request.endpoint not in _ENTRANCES or current_app.extensions.get(_KEPT):
         return None
     if queries.is_founded():
@@ -55,7 +55,7 @@ def nothing_yet() -> Any:
 @bp.get("/start")
 @allow("founding.found")
 def start() -> Any:
-    """The code first; then the workbook."""
+    """Show the setup code form, or the workbook upload form once the code is entered. Redirects home after setup."""
     if queries.is_founded():
         return redirect(url_for("front.home"))
     return _choose(Bring()) if opening.is_open() else render_template("founding/open.html", form=Open())
@@ -64,7 +64,7 @@ def start() -> Any:
 @bp.post("/start")
 @allow("founding.found")
 def open_start() -> Any:
-    """Type the code."""
+    """Check the submitted setup code and redirect to the setup page."""
     form = Open()
     try:
         require(form.validate(), people_rules.FORM_INCOMPLETE)
@@ -78,7 +78,7 @@ def open_start() -> Any:
 @bp.get("/start/template.xlsx")
 @allow("founding.found")
 def template() -> Response:
-    """The workbook to fill in."""
+    """Send the blank setup workbook."""
     answer = Response(form_to_fill.template(), mimetype=_XLSX)
     save_as(answer, form_to_fill.NAME)
     return answer
@@ -87,7 +87,7 @@ def template() -> Response:
 @bp.post("/start/check")
 @allow("founding.found")
 def check() -> Any:
-    """What a workbook would found, or every row that is wrong. Nothing is written yet."""
+    """Preview what the uploaded workbook would set up, or list its invalid rows."""
     _require_open()
     return _checked(Bring())
 
@@ -95,7 +95,7 @@ def check() -> Any:
 @bp.post("/start/typed")
 @allow("founding.found")
 def check_typed() -> Any:
-    """The same for what was typed in."""
+    """Preview what the minimal setup form (one community and an administrator) would set up."""
     _require_open()
     form = Typed(prefix="typed")
     if not form.validate():
@@ -109,7 +109,7 @@ def check_typed() -> Any:
 @bp.post("/start/found")
 @allow("founding.found")
 def found() -> Any:
-    """Found the district, and let its administrator in."""
+    """Set up the district from the previewed workbook and sign in its administrator."""
     _require_open()
     form = Found()
     data = pending_files.load_pending_file(form.token.data or "", _KEPT).encode("latin-1")
@@ -135,21 +135,21 @@ def found() -> Any:
 @bp.get("/people/add")
 @allow("founding.add")
 def bring() -> Any:
-    """Bring what is new: a community, grids, staff, a council."""
+    """Show the upload form for adding areas, staff or council members from a workbook."""
     return _choose(Bring())
 
 
 @bp.post("/people/add")
 @allow("founding.add")
 def check_added() -> Any:
-    """What a workbook would add."""
+    """Preview what the uploaded workbook would add, or list its invalid rows."""
     return _checked(Bring())
 
 
 @bp.post("/people/add/confirm")
 @allow("founding.add")
 def add() -> Any:
-    """Add it."""
+    """Add the previewed workbook's new areas, roles and seats, then redirect to the administration page."""
     form = Add()
     data = pending_files.load_pending_file(form.token.data or "", _KEPT).encode("latin-1")
     said = read_column_choices(COLUMNS)
@@ -163,11 +163,13 @@ def add() -> Any:
 
 
 def _require_open() -> None:
+    """Raise `Refused` if a district already exists or this session has not entered the setup code."""
     require(not queries.is_founded(), rules.ALREADY)
     require(opening.is_open(), rules.NOT_OPEN)
 
 
 def _checked(form: Bring) -> Any:
+    """Validate the upload form and respond with the workbook's preview or its errors."""
     if not form.validate():
         return _choose(form), 422
     data, form.token.data = pending_files.read_upload(form.file, _KEPT)
@@ -175,7 +177,10 @@ def _checked(form: Bring) -> Any:
 
 
 def _previewed(form: Bring, data: bytes, typed: Typed | None = None) -> Any:
-    """Show what a file would make; with faults the file stays for the next try."""
+    """Respond with the preview of workbook `data`, or with the upload form and its errors.
+
+    The file is retained for the next attempt.
+    """
     options = {"district": form.district.data or "", "term": form.term.data or ""}
     said = read_column_choices(COLUMNS)
     try:
@@ -197,15 +202,17 @@ def _previewed(form: Bring, data: bytes, typed: Typed | None = None) -> Any:
 
 
 _MISSING = {NO_DISTRICT: "district", NO_TERM: "term", **dict.fromkeys(BESIDE.values(), "term")}
-"""What can be said beside the file, when it is all that the file lacks."""
+"""Faults that an extra form field can fix without editing the file, mapped to that field."""
 
 
 def _choose(
     form: Bring, typed: Typed | None = None, plan: Plan | None = None, asked: ColumnQuestions | None = None
 ) -> str:
+    """Render the workbook upload page with any faults and with fields for a missing district or term."""
     wrong = plan.faults if plan and form.token.data else ()
     missing = {_MISSING[one.why] for one in wrong if one.why in _MISSING}
-    if plan and not plan.faults and form.term.data:  # it may be why nobody administers
+    # the typed term may be why there is no current administrator
+    if plan and not plan.faults and form.term.data:
         missing.add("term")
     faults = telling.faults(plan.faults if plan else ())
     return render_template(
@@ -224,6 +231,10 @@ def _choose(
 def _preview(
     plan: Plan, there: int, form: Found | Add, said: Mapping[str, str], extra: list[str] | None = None
 ) -> str:
+    """Render the confirmation page for a plan.
+
+    `there` counts existing roles and seats; `said` holds manual column mappings.
+    """
     first = next(iter(plan.administrators(now().astimezone(ZONE).date())), None)
     return render_template(
         "founding/preview.html",

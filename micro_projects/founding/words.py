@@ -1,4 +1,4 @@
-"""What offices write, as the procedure says it: titles for roles, terms, seats. Pure."""
+"""Pure parsers for the job titles, terms of office and seat labels found in workbooks."""
 
 from __future__ import annotations
 
@@ -29,13 +29,14 @@ _TITLES: Sequence[tuple[str, str]] = (
     ("worker", r"社区工作者|社工|网格员|专干|社区工作人员"),  # zh only
     ("by_level", r"专员|审核|民政|经办|科员"),  # zh only
 )
-"""The first that fits decides: 居务监督委员会主任 sits on the supervisors' committee, not on the residents'.
-What else somebody looks after, archives or a library, is no role: it is asked about."""
+"""(Role, title pattern) pairs; the first match wins, so 居务监督委员会主任 is supervisory rather than residents'
+committee. Other kinds of 管理员, such as an archivist, map to no role.
+"""
 _BY_LEVEL = {"district": "district", "subdistrict": "officer"}
 
 
 def role(title: str, level: str) -> str | None:
-    """The role a title means in a place of that level; None when it means none that we know."""
+    """Return the role that a job title means in an area of this level, or None if it is not recognised."""
     said = re.sub(r"\s", "", title)
     own = next((key for key, name in ROLES.items() if said in (key, re.sub(r"\s", "", name))), None)
     if own is not None:
@@ -45,7 +46,7 @@ def role(title: str, level: str) -> str | None:
 
 
 class Term(NamedTuple):
-    """From a day through the day before `until_on`; open-ended without one."""
+    """A term of office. `until_on` is exclusive; None means open-ended."""
 
     from_on: date
     until_on: date | None
@@ -53,17 +54,17 @@ class Term(NamedTuple):
 
 _DAY = re.compile(r"(\d{4})\s*[-./年]\s*(\d{1,2})\s*(?:[-./月]\s*(\d{1,2})(?!\d)\s*日?|月)?")  # zh only
 _FROM = re.compile(rf"起?\s*{_DAY.pattern}[\s起至到\-—~]*(今|长期)?")  # zh only
-"""A first day alone. A last day alone says no term."""
+"""Matches a start date alone. An end date alone is not a valid term."""
 
 
 def term(first: str, last: str = "") -> Term | None:
-    """A term as written in one cell (2027.1.1-2029.12.31) or in two; None when it is none."""
+    """Parse a term written in one cell (2027.1.1-2029.12.31) or two. Returns None if it is invalid."""
     found = [*_DAY.finditer(first), *_DAY.finditer(last)]
     if not found or len(found) > 2 or (last.strip() and len(found) < 2 and not is_open(last)):
         return None
     if int(found[0][1]) not in YEARS or (len(found) == 1 and not _FROM.fullmatch(first.strip())):
         return None
-    closed = len(found) == 2 and int(found[1][1]) < date.max.year  # offices write 9999-12-31 for no end
+    closed = len(found) == 2 and int(found[1][1]) < date.max.year  # 9999-12-31 conventionally means no end
     if closed and int(found[1][1]) not in YEARS:
         return None
     try:
@@ -75,11 +76,12 @@ def term(first: str, last: str = "") -> Term | None:
 
 
 def is_open(text: str) -> bool:
-    """Whether it says that there is no end."""
+    """Return whether the text means "no end date" (至今 or 长期)."""
     return text.strip() in ("至今", "长期")  # zh only
 
 
 def _day(found: re.Match[str], *, last: bool) -> date:
+    """Return the date in a regex match. Without a day, use the month's first day, or its last if `last`."""
     year, month, day = int(found[1]), int(found[2]), int(found[3] or 0)
     if day or not last:
         return date(year, month, day or 1)
@@ -92,7 +94,7 @@ _NUMBER = re.compile(rf"第?\s*{_SPELT}\s*号?席位?|^第?\s*{_SPELT}\s*号?$")
 
 
 def seat_number(text: str) -> int | None:
-    """第3席, 3, 第十二席: the number; None when there is none."""  # zh only
+    """Parse a seat number from text such as 第3席, 3 or 第十二席; None if there is none."""  # zh only
     found = _NUMBER.search(text.strip())
     if found is None:
         return None
@@ -104,10 +106,10 @@ def seat_number(text: str) -> int | None:
 
 
 def seat_name(text: str) -> str:
-    """What a seat speaks for, when the cell says it beside the number: 第3席（老年人）."""  # zh only
+    """Return the constituency written beside a seat number, such as 老年人 in 第3席（老年人）."""  # zh only
     return _NUMBER.sub("", text.strip()).strip(" （）()：:、-")
 
 
 def seat_kind(name: str) -> str:
-    """A building's seat, or a group's; of grids the plan knows."""
+    """Return ``building`` if the seat's name refers to a building, otherwise ``group``."""
     return "building" if re.search(r"楼|栋|幢|座|单元", name) else "group"  # zh only

@@ -1,4 +1,4 @@
-"""Who may see the front pages."""
+"""Permissions for the front pages."""
 
 from micro_projects.web.access import ANYONE, SIGNED_IN
 

@@ -1,4 +1,4 @@
-"""The desk (工作台): what every package says waits for a person, in order of deadline."""
+"""The task list (待办): tasks collected from every package, ordered by deadline."""
 
 from __future__ import annotations
 
@@ -25,12 +25,14 @@ from micro_projects.web.i18n.messages import Sentence, format_message
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
 _COMING = 5
-"""Of so many communities an empty desk shows the cycle, those that run first."""
+"""The maximum number of communities whose cycle is shown on an empty task list."""
 _STOPPED = STEPS["proposal.stop"]
 
 
 def desk(who: Actor, now: datetime) -> dict[str, Any]:
-    """Everything that waits for somebody, overdue first."""
+    """Return the template context of a user's task list: own tasks by deadline, tasks waiting on others and recent
+    proposals.
+    """
     items: list[DeskItem] = []
     for package in web_hooks.list_desk_items.kinds():
         items += web_hooks.list_desk_items(package, who, now)
@@ -60,6 +62,7 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
 
 
 def _line(item: DeskItem, now: datetime) -> dict[str, Any]:
+    """Convert a task item to a template row with its text, URL and overdue and due-today flags."""
     due, today = item.deadline, now.astimezone(ZONE).date()
     last = (due if item.begins else due - timedelta.resolution).astimezone(ZONE).date() if due else None
     late = due is not None and due <= now and not (item.begins and last == today)
@@ -75,13 +78,14 @@ def _line(item: DeskItem, now: datetime) -> dict[str, Any]:
 
 
 def _filled(msgid: str, item: DeskItem) -> str:
+    """Translate a message and fill in the task item's parameters."""
     text = _(msgid)
     facts = {name: called(value) if name == "place" else value for name, value in item.facts.items()}
     return format_message(text, Sentence(msgid, facts).kept(), language()) if "%(" in text else text
 
 
 def _coming(who: Actor, now: datetime) -> list[Any]:
-    """With an empty desk: where the cycles of one's places stand, and what comes."""
+    """Return the cycle progress of the user's communities, for display when the task list is empty."""
     here = {r.path for r in who.rolls} | {h.path for h in who.bound_by}
     mine = [
         p for p in places.communities() if any(p.path.startswith(h) or h.startswith(p.path) for h in here)

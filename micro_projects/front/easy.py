@@ -1,4 +1,4 @@
-"""The home page of 长辈版: four or five things that can be done today, the most pressing first."""
+"""The large-print home page for older residents (长辈版): a few big buttons, the most urgent first."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.web.formatting import last_minute
 
 MOST = 3
-"""Of what is open in the community; then come one's letters, or the way in, and somebody to ask."""
+"""The maximum number of buttons for community actions, before the inbox, sign-in and help buttons."""
 
 
 class Act(NamedTuple):
@@ -24,11 +24,11 @@ class Act(NamedTuple):
     text: str
     url: str
     first: bool = False
-    """What somebody waits for: in red."""
+    """Whether it is the main pending action, displayed in red."""
 
 
 def home(who: Actor | None, now: datetime) -> dict[str, Any]:
-    """Where one's community stands, and the buttons."""
+    """Return the template context of the large-print home page: the community's progress and the buttons."""
     told = pages.home(who, now)
     first, open_now = told["first"], told["open_now"]
     acts = []

@@ -1,4 +1,4 @@
-"""The five desks that a community keeps, each with what is open there today."""
+"""The five service tiles on a community's page, each with a current summary."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 
 
 class Desk(NamedTuple):
-    """One of them: its name, what is open, and the page where it is."""
+    """A service tile: its name, summary and URL."""
 
     name: str
     words: str
@@ -32,9 +32,10 @@ def desks(
     earlier: Sequence[Cycle] = (),
     decided: Collection[int | None] = (),
 ) -> list[Desk]:
-    """All that have a page; `running` notices are open to objections.
+    """Return a community's service tiles, omitting any without a page. `running` is the number of notices open to
+    objection.
 
-    Until the cycle has proposals, the `earlier` ones that are still open and not `decided` stand in for it.
+    If the cycle has no active proposals, an `earlier` open cycle that is not in `decided` is shown instead.
     """
     talks, deciding = cycle, _deciding(at_hand.proposals)
     for one in earlier:
@@ -78,10 +79,12 @@ def desks(
 
 
 def _describe_projects(at_hand: AtHand) -> str:
+    """Return a short summary of the community's projects in progress."""
     if at_hand.projects:
         return str(ngettext("%(num)d个项目在办", "%(num)d个项目在办", at_hand.projects))
     return str(_("现在没有在办的，看办过的") if at_hand.project_year else _("还没有项目"))
 
 
 def _deciding(counts: Mapping[str, int]) -> int:
+    """Return the number of proposals in non-final states, given counts by state."""
     return sum(n for state, n in counts.items() if state not in PROPOSAL.finals)

@@ -1,4 +1,4 @@
-"""What the frame around every page shows: navigation, language, print size."""
+"""Context for the base template: navigation, language and print size."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from micro_projects.web.context import get_actor_or_none
 from micro_projects.web.i18n.locale import catalogue, language
 
 SERVING = frozenset({"worker"})
-"""Roles whose own work the counter is, unless held in a grid; everybody else reads how to be helped."""
+"""Roles that staff the assisted-service counter, unless held at grid level. Other users get the help page."""
 SIZE_COOKIE = "size"
 _COMMUNITY_DEPTH = 3
-"""District, sub-district, community: how deep a community's path is."""
+"""The number of segments in a community's path: district, subdistrict, community."""
 
 
 def frame() -> dict[str, Any]:
-    """The frame's part of every template's context; no statement beyond who is signed in."""
+    """Return the base template's context. It runs no queries beyond loading the current user."""
     who, settings, url_for = get_actor_or_none(), current_app.extensions["settings"], current_app.url_for
     return {
         "nav": _navigation(who),
@@ -39,11 +39,12 @@ def frame() -> dict[str, Any]:
 
 
 def _whose(who: Actor) -> str:
-    """By which a tab tells one person's drafts from the next one's; it says nothing else."""
+    """Return an opaque per-user token that separates users' drafts in browser storage."""
     return hmac.digest(str(current_app.secret_key).encode(), f"draft {who.id}".encode(), "sha256").hex()[:12]
 
 
 def _navigation(who: Actor | None) -> list[dict[str, Any]]:
+    """Return the navigation links (label, URL, whether current) for the user's roles."""
     _, url_for = catalogue().gettext, current_app.url_for
     items = [(_("首页"), url_for("front.home"))]
     if who is not None:
@@ -70,13 +71,14 @@ def _navigation(who: Actor | None) -> list[dict[str, Any]]:
 
 
 def own_community(who: Actor) -> str:
-    """The code of the community somebody belongs to: by the roll, else by a role held there; empty when none."""
+    """Return the code of the user's community, from the roll or else a role held there; empty if there is none."""
     paths = [r.path for r in who.rolls] + [h.path for h in who.holdings]
     deep = (path.strip("/").split("/") for path in paths)
     return next((parts[_COMMUNITY_DEPTH - 1] for parts in deep if len(parts) == _COMMUNITY_DEPTH), "")
 
 
 def _here() -> str:
+    """Return the URL to come back to after signing in: the current GET page, otherwise the home page."""
     if request.method == "GET" and request.endpoint != "people.sign_in":
         return request.full_path.rstrip("?")
     return current_app.url_for("front.home")

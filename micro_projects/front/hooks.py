@@ -1,4 +1,4 @@
-"""What the front hears: whatever is disclosed goes into the search index, within the same act."""
+"""Event subscriptions that update the search index in the transaction that publishes content."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Keeping the search index, within the act that discloses; the clock brings the rest of a long list after it."""
+"""Search index maintenance. Entries are written in the publishing transaction; the scheduler finishes long lists."""
 
 from __future__ import annotations
 
@@ -28,18 +28,18 @@ from micro_projects.proposals.proposal.withheld import redact_version, redact_ve
 
 EXCERPT = 120
 ENTRIES, TERMS = 50, 1500
-"""Of a list, about so many in one act."""
+"""The approximate maximum list entries and terms indexed per transaction."""
 
 
 def notice_posted(notice: Notice, subjects: Sequence[Any], now: datetime) -> None:
-    """A notice is found by its kind's name and by its plain sentence."""
+    """Index a notice by the name of its kind and its summary sentence."""
     part = db.session.get_one(ContentPart, (notice.log_id, notice.log_index, "text"))
     sentence = (part.body or b"").decode()
     put("notice", notice.code, notice.path, KINDS[notice.kind].name, sentence, now)
 
 
 def withheld(log_id: int, index: int) -> None:
-    """A part of a disclosure was withheld, or is public again: a notice is found by what can be read of it."""
+    """Reindex the notice at this log position, and related proposals, after content was redacted or restored."""
     notice = db.session.scalar(select(Notice).where(Notice.log_id == log_id, Notice.log_index == index))
     if notice is None:
         return
@@ -49,14 +49,14 @@ def withheld(log_id: int, index: int) -> None:
 
 
 def forget_withheld(now: datetime) -> None:
-    """After an upgrade: earlier releases found a proposal by its withheld words too."""
+    """Reindex proposals in areas with redactions, because earlier releases also indexed redacted text."""
     places = select(Redaction.place_id).where(Redaction.state.in_(IN_FORCE)).distinct()
     for place_id in db.session.scalars(places).all():
         _put_withheld(place_id, now)
 
 
 def _put_withheld(place_id: int, now: datetime) -> None:
-    """Each proposal of whoever had words withheld in a community is found by what can be read of it."""
+    """Reindex, using redacted text, all proposals by authors who have redactions in the community."""
     authors = [*withheld_words(place_id, SHOWN_STATES)]
     query = select(Proposal).where(Proposal.author_id.in_(authors), Proposal.version > 0)
     theirs = db.session.scalars(query).all()
@@ -66,28 +66,31 @@ def _put_withheld(place_id: int, now: datetime) -> None:
 
 
 def proposal_written(proposal: Proposal, words: ProposalVersion, now: datetime) -> None:
-    """A proposal is found by the text in force; drafts have no version yet."""
+    """Index a proposal's current version with redactions applied. Drafts have no version and are not indexed."""
     _put_proposal(proposal, redact_version(words), now)
 
 
 def _put_proposal(proposal: Proposal, text: Text, now: datetime) -> None:
+    """Index a proposal under the given (already redacted) title and text."""
     body = "\n".join(line.value for line in text.shown())
     put("proposal", proposal.code, proposal.path, text.title, body, now)
 
 
 def project_funded(project: Project, by: Actor, now: datetime) -> None:
-    """A project, approved or ordered as urgent, is found by its title and place."""
+    """Index a newly funded project by its title and location."""
     put("project", project.code, project.path, project.title, project.location, now)
 
 
 def list_published(place: Place, kind: str, lines: Sequence[ListLine], now: datetime) -> None:
-    """A duty or service is found by its name and by what residents call it; one that is on the list no more is not."""
+    """Start reindexing a newly published duty or service list: drop a batch of old entries and process one more
+    batch.
+    """
     _forget([entry_id for entry_id, _ in _of_list(place.path, kind).values()][:ENTRIES])
     some_of_list(place.id, kind)
 
 
 def some_of_list(place_id: int, kind: str) -> bool:
-    """Bring the index nearer to a place's newest edition, by what a short act can; whether anything was left to do."""
+    """Process one batch of reindexing an area's newest duty or service list, and return whether there was any work."""
     edition, path = lists.newest(place_id, kind), db.session.get_one(Place, place_id).path
     assert edition is not None
     there = _of_list(path, kind)
@@ -114,23 +117,25 @@ def some_of_list(place_id: int, kind: str) -> bool:
 
 
 def _of_list(path: str, kind: str) -> dict[str, tuple[int, datetime]]:
-    """By a line's code: its entry, and of when the edition is that it was made from."""
+    """Return line code -> (search entry id, edition time) for an area's indexed list."""
     query = select(SearchEntry.code, SearchEntry.id, SearchEntry.at)
     rows = db.session.execute(query.where(SearchEntry.kind == kind, SearchEntry.path == path))
     return {code: (entry_id, at) for code, entry_id, at in rows}
 
 
 def _forget(entry_ids: Sequence[int]) -> None:
+    """Delete these search entries and their terms."""
     db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id.in_(entry_ids)))
     db.session.execute(delete(SearchEntry).where(SearchEntry.id.in_(entry_ids)))
 
 
 def _excerpt(body: str) -> str:
+    """Return the first `EXCERPT` characters of the text, with whitespace collapsed."""
     return " ".join(body.split())[:EXCERPT]
 
 
 def put(kind: str, code: str, path: str, title: str, body: str, now: datetime) -> None:
-    """Index a thing, anew when it was."""
+    """Add an item to the search index, or replace its existing entry."""
     row = search_queries.entry(kind, code)
     if row is None:
         row = SearchEntry(kind=kind, code=code, path=path, title=title, excerpt="", at=now)

@@ -1,4 +1,4 @@
-"""What the clock does for the search: the rest of a long list."""
+"""The scheduled job that finishes indexing long duty and service lists."""
 
 from __future__ import annotations
 
@@ -18,19 +18,19 @@ _NEW = ~exists().where(DueWork.job == LIST, DueWork.key == cast(ListEdition.id, 
 
 
 def editions(now: datetime) -> Iterator[Due]:
-    """Those that the clock has not seen to."""
+    """Yield a due job for each list edition that has not been fully indexed."""
     for edition_id, at in db.session.execute(select(ListEdition.id, ListEdition.at).where(_NEW)):
         yield Due(str(edition_id), at)
 
 
 def index_some(due: Due, now: datetime) -> bool:
-    """Some lines more of the list that one is an edition of."""
+    """Index one more batch of the due edition's list and return whether there was any work."""
     edition = db.session.get_one(ListEdition, int(due.key))
     return indexing.some_of_list(edition.place_id, edition.kind)
 
 
 def whole(due: Due, now: datetime) -> None:
-    """The pieces left nothing to do."""
+    """Do nothing: `index_some` has already done the job's work in batches."""
 
 
 JOBS = (Job(LIST, editions, whole, among=exists(select(ListEdition.id).where(_NEW)), piece=index_some),)

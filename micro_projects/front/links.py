@@ -1,4 +1,4 @@
-"""Addresses of other packages' pages; empty while a package has no such page, so that nothing leads nowhere."""
+"""URL building that tolerates endpoints that are not registered."""
 
 from __future__ import annotations
 
@@ -8,5 +8,5 @@ from flask import current_app, url_for
 
 
 def link(endpoint: str, **args: Any) -> str:
-    """The address of a page, or nothing when there is no such page."""
+    """Return the endpoint's URL, or an empty string if it is not registered."""
     return url_for(endpoint, **args) if endpoint in current_app.view_functions else ""

@@ -1,4 +1,4 @@
-"""Where the lists of a community and of its cycle are, by what they are about."""
+"""Links to the list pages of a community and its cycle, grouped by topic."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.front.links import link
 
 Way: TypeAlias = tuple[str, str, Mapping[str, str | int]]
-"""What it is called, its endpoint and what the address needs."""
+"""A link: label, endpoint and URL arguments."""
 
 
 def of_cycle(place: Place, cycle: Cycle) -> list[tuple[str, list[tuple[str, str]]]]:
-    """The lists that have a page: (about, [(name, address)])."""
+    """Return the links to a cycle's list pages as (topic, [(label, URL)]), omitting unregistered pages."""
     groups = (
         (about, [(name, link(end, **needs)) for name, end, needs in ways])
         for about, ways in _ways(place, cycle)
@@ -26,6 +26,7 @@ def of_cycle(place: Place, cycle: Cycle) -> list[tuple[str, list[tuple[str, str]
 
 
 def _ways(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[Way]]]:
+    """Return (topic, [(label, endpoint, URL arguments)]) for all list pages of a community's cycle."""
     of: dict[str, str | int] = {"place": place.code}
     year = of | {"year": cycle.year}
     data: list[Way] = [
@@ -67,7 +68,7 @@ def _ways(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[Way]]]:
                 (_("全部公示"), "notices.of_place", of),
                 (_("居民监督"), "oversight.place", of),
                 (_("居民反映"), "neighbourhood.of_place", of),
-                *(data if cycle.pack_hash is not None else ()),  # nothing of it is disclosed before it opens
+                *(data if cycle.pack_hash is not None else ()),  # nothing is public before the cycle opens
             ],
         ),
     ]

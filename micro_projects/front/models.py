@@ -1,4 +1,4 @@
-"""What can be searched: one entry for each disclosed thing, and the terms it is found by."""
+"""Database models for the search index."""
 
 from datetime import datetime
 
@@ -9,7 +9,7 @@ from micro_projects.extensions import Base
 
 
 class SearchEntry(Base):
-    """One disclosed thing: a proposal, a project, a notice, a line of a list."""
+    """A searchable public item: a proposal, project, notice or line of a duty or service list."""
 
     __tablename__ = "search_entry"
     __table_args__ = (UniqueConstraint("kind", "code"),)
@@ -18,14 +18,14 @@ class SearchEntry(Base):
     kind: Mapped[str]
     code: Mapped[str]
     path: Mapped[str]
-    """Of its place."""
+    """The path of the item's area."""
     title: Mapped[str]
     excerpt: Mapped[str]
     at: Mapped[datetime]
 
 
 class SearchTerm(Base):
-    """A pair of characters (or a word) that an entry contains: two-character words such as 路灯 are found."""
+    """A character bigram or word in an entry. Bigrams make two-character words such as 路灯 searchable."""
 
     __tablename__ = "search_term"
     __table_args__ = (Index("ix_search_term_entry_id", "entry_id"), {"sqlite_with_rowid": False})

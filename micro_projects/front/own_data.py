@@ -1,4 +1,4 @@
-"""What is kept about somebody, for themselves: on a page, and whole as a file to take along."""
+"""A user's own personal data, as a summary page and a complete export."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ WRITTEN = {
     "follow": ("person_id", N_("关注")),
     "letter": ("person_id", N_("消息")),
 }
-"""Tables in which somebody's own words, or words to them, stand: whose they are, and what they are called."""
+"""Tables that hold text by or to a person: table -> (owner column, label)."""
 SECRETS = {
     "name": N_("姓名"),
     "national_id": N_("证件号码（只留几位）"),
@@ -57,13 +57,13 @@ SEALED: dict[str, Callable[[int], Mapping[str, str]]] = {
     "need": lambda key: {"words": exchange.words(db.session.get_one(Need, key))},
     "person_request": lambda key: requests.typed(db.session.get_one(PersonRequest, key)),
 }
-"""Those of them that keep the words sealed, and how a row's are opened."""
+"""The tables in `WRITTEN` that encrypt their text, with a function that decrypts a row by id."""
 LAST = 20
-"""Of one's acts on the page; the file has all."""
+"""The number of audit-trail entries on the page. The export has all of them."""
 
 
 def page(who: Actor, now: datetime) -> dict[str, Any]:
-    """What is known, how much was written, what was done last."""
+    """Return the template context of the personal data page: stored details, content counts and recent actions."""
     counts = db.session.execute(*_select_page(who.id)).one()
     written = [(_(name), count) for (_column, name), count in zip(WRITTEN.values(), counts, strict=True)]
     return {
@@ -81,12 +81,13 @@ def page(who: Actor, now: datetime) -> dict[str, Any]:
 def _select_page(
     person_id: int,
 ) -> Select[int, int, int, int, int, int, int, int, int, int, *tuple[Any, ...]]:
+    """Build the query that counts the person's rows in each `WRITTEN` table."""
     each = [_counted(table, column, person_id) for table, (column, _name) in WRITTEN.items()]
     return select(*each)
 
 
 def whole(who: Actor, now: datetime) -> dict[str, Any]:
-    """Everything, in plain values, under Chinese names."""
+    """Return all of the user's personal data as a JSON-serialisable dict with translated section names."""
     person = db.session.get_one(Person, who.id)
     account = db.session.get(Account, who.id)
     entry = people.my_entry(who.id)
@@ -114,6 +115,7 @@ def whole(who: Actor, now: datetime) -> dict[str, Any]:
 
 
 def _known(person_id: int) -> list[tuple[str, str]]:
+    """Return the person's decrypted details as (label, value) pairs; empty if their key has been destroyed."""
     wrapped = people.key_of(person_id)
     query = select(PersonSecret.kind, PersonSecret.ciphertext).where(PersonSecret.person_id == person_id)
     sealed = {kind: text for kind, text in db.session.execute(query) if text is not None}
@@ -124,6 +126,7 @@ def _known(person_id: int) -> list[tuple[str, str]]:
 
 
 def _acts(person_id: int, most: int | None = None) -> list[tuple[datetime, str, str]]:
+    """Return (time, action label, subject code) for the person's audit-trail entries, newest first, up to `most`."""
     query = (
         select(JournalEntry.at, JournalEntry.act, SubjectRow.code)
         .outerjoin(SubjectRow, SubjectRow.id == JournalEntry.subject_id)
@@ -138,13 +141,14 @@ def _acts(person_id: int, most: int | None = None) -> list[tuple[datetime, str, 
 
 
 def _drafts(person_id: int) -> list[dict[str, Any]]:
+    """Return the person's proposal drafts as JSON-serialisable dicts."""
     query = select(ProposalDraft).join(Proposal, Proposal.id == ProposalDraft.proposal_id)
     rows = db.session.scalars(query.where(Proposal.author_id == person_id).order_by(Proposal.id))
     return [_plain({**row.words.columns(), "saved_at": row.saved_at}) for row in rows]
 
 
 def _reported(person_id: int) -> list[dict[str, Any]]:
-    """Their words on their own matters, and on those that these went on as."""
+    """Return what the person wrote on their own service requests, and on those these were merged into or became."""
     keys = (Matter.id, Matter.joined_id, Matter.signal_id)
     matters = union(*(select(key).where(Matter.reporter_id == person_id) for key in keys))
     query = (
@@ -156,16 +160,18 @@ def _reported(person_id: int) -> list[dict[str, Any]]:
 
 
 def _table(name: str) -> Table:
+    """Return the SQLAlchemy table with this name."""
     return db.metadata.tables[name]
 
 
 def _counted(name: str, column: str, person_id: int) -> ScalarSelect[int]:
+    """Return a scalar subquery counting the rows of table `name` whose `column` is the person's id."""
     table = _table(name)
     return select(func.count()).select_from(table).where(table.c[column] == person_id).scalar_subquery()
 
 
 def _rows(name: str, column: str, person_id: int) -> list[dict[str, Any]]:
-    """Without keys, hashes and whoever else had to do with it."""
+    """Return the person's rows of table `name`, decrypted, without ids, hashes or references to other people."""
     table = _table(name)
     read: Mapping[str, Any] = letters.words() if name == "letter" else {}
     told = [read.get(one.name, one) for one in table.c if not one.foreign_keys and not one.primary_key]
@@ -179,6 +185,7 @@ def _rows(name: str, column: str, person_id: int) -> list[dict[str, Any]]:
 
 
 def _plain(row: dict[str, Any]) -> dict[str, Any]:
+    """Return the row with JSON-serialisable values, dropping empty and binary ones."""
     return {
         name: _said(value)
         for name, value in row.items()
@@ -187,6 +194,7 @@ def _plain(row: dict[str, Any]) -> dict[str, Any]:
 
 
 def _said(value: Any) -> Any:
+    """Convert a date or `Money` value to a string; return other values unchanged."""
     if isinstance(value, datetime | date):
         return value.isoformat()
     return str(value) if isinstance(value, Money) else value

@@ -1,4 +1,4 @@
-"""One's own data: seen, taken along, taken away."""
+"""Views for viewing, exporting and deleting one's own personal data."""
 
 from __future__ import annotations
 
@@ -22,11 +22,12 @@ from micro_projects.web.logout_marker import leave_for
 @bp.get("/account/data")
 @allow("people.own_data")
 def own_data_page() -> Any:
-    """What is kept, until when, and what one can take away."""
+    """Show the user's stored personal data, its retention period and the deletion options."""
     return _page(None)
 
 
 def _page(refused: Refused | None) -> str:
+    """Render the personal data page with any error."""
     told = translate_refusal(refused.refusal, refused.facts) if refused else ()
     return render_template("front/own_data.html", **own_data.page(get_actor(), now()), refused=told)
 
@@ -34,7 +35,7 @@ def _page(refused: Refused | None) -> str:
 @bp.get("/account/data.json")
 @allow("people.own_data")
 def own_data_file() -> Any:
-    """All of it, to take along."""
+    """Send all of the user's personal data as a JSON download."""
     body = json.dumps(own_data.whole(get_actor(), now()), ensure_ascii=False, indent=1)
     answer = Response(body, mimetype="application/json")
     save_as(answer, "my-data.json")
@@ -45,7 +46,7 @@ def own_data_file() -> Any:
 @bp.post("/account/data/contacts")
 @allow("people.forget_contacts")
 def forget_contacts() -> Any:
-    """Take one's telephone, address and addresses for messages away."""
+    """Delete the user's phone number, postal address and messaging contacts."""
     return handle_form(
         None, lambda at: actions.forget_contacts(get_actor(), at), _page, url_for("front.own_data_page")
     )
@@ -54,9 +55,10 @@ def forget_contacts() -> Any:
 @bp.post("/account/data/close")
 @allow("people.close_account")
 def close_account() -> Any:
-    """Close one's account."""
+    """Close the user's account and sign them out."""
     return handle_form(None, lambda at: actions.close_account(get_actor(), at), _page, lambda _done: _left())
 
 
 def _left() -> Any:
+    """Sign the user out and redirect to the home page."""
     return leave_for(url_for("front.home"))

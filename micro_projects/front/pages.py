@@ -1,4 +1,4 @@
-"""What the home, community and cycle pages show, put together from the packages below."""
+"""Template contexts for the home, community, cycle and search pages."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ DONE = 3
 """How many finished projects the home and community pages show."""
 
 SHOWN_IN_FULL = 5
-"""How many communities show their whole line on the home page; the others are a table."""
+"""The number of further communities whose full progress is on the home page. The rest appear in a table."""
 
 MAIN_RULES = frozenset(
     {
@@ -69,11 +69,13 @@ MAIN_RULES = frozenset(
         "rule",
     }
 )
-"""The rules a resident asks about first; the others are one press away."""
+"""The rules displayed on a cycle's page without expanding."""
 
 
 def home(who: Actor | None, now: datetime) -> dict[str, Any]:
-    """Every community with where its cycle stands, one's own first; of many the first few, the others by name."""
+    """Return the home page's context: communities' cycle progress (the user's own first), running notices and
+    overdue approvals.
+    """
     every, owed = places.communities(), owed_queries.owed("", now)
     mine = {r.place_id for r in who.rolls} | {h.place_id for h in who.holdings} if who else set()
     known, directory = {p.id: p for p in every}, places.directory(every)
@@ -113,7 +115,9 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
 
 
 def _foremost(every: Sequence[Place], mine: set[int]) -> list[Place]:
-    """Of the communities that have a cycle: one's own, or else one whose cycle is open."""
+    """Choose the communities to feature in a large district: the user's own, or else one with a cycle, preferring
+    open cycles.
+    """
     is_open = queries.begun()
     having = [place for place in every if place.id in is_open]
     own = [place for place in having if place.id in mine]
@@ -121,7 +125,7 @@ def _foremost(every: Sequence[Place], mine: set[int]) -> list[Place]:
 
 
 def _by_cycle(rows: Sequence[T], cycle_of: Callable[[T], int | None]) -> defaultdict[int | None, list[T]]:
-    """Each cycle looks at its own alone, however many there are."""
+    """Group rows by cycle id."""
     found: defaultdict[int | None, list[T]] = defaultdict(list)
     for row in rows:
         found[cycle_of(row)].append(row)
@@ -136,7 +140,10 @@ def _open_now(
     *,
     under_way: bool = False,
 ) -> Open | None:
-    """Whether a ballot is theirs is asked of the round's own roll, while it is open."""
+    """Return the main action open to the user in the community, or None.
+
+    During voting it checks their status on the round's roll.
+    """
     voter, marked = None, None
     if who and line and line.round and line.standing.why == "voting":
         mine = voting.mine_of(line.round.id, who.id)
@@ -160,7 +167,10 @@ def _at_home(
     rounds: Sequence[Round],
     now: datetime,
 ) -> Open | None:
-    """The ballot of an earlier cycle goes first while it is open; what the newest offers stands beside it."""
+    """Return the home page's main action, or None.
+
+    An earlier cycle's open vote takes priority over the newest cycle's actions.
+    """
     usual = _open_now(who, line.place, line, sessions)
     for one in rounds:
         earlier = one.place_id == line.place.id and one.cycle_id != line.cycle.id
@@ -175,13 +185,14 @@ def _at_home(
 
 
 def _running(shown: Sequence[queries.Shown], known: dict[int, Place], now: datetime) -> list[dict[str, Any]]:
+    """Return template rows for the notices that are still running, soonest ending first."""
     runs = [s for s in shown if s.notice.ends_at is not None and s.notice.ends_at > now]
     runs.sort(key=lambda s: (s.notice.ends_at or now, s.notice.id))
     return [notice_line(s, known) for s in runs[: queries.RUNNING]]
 
 
 def _overdue(late: Sequence[tuple[Proposal, datetime]], now: datetime) -> list[dict[str, Any]]:
-    """P14: approvals that the sub-district, or the district, owes; said every day until they are made."""
+    """Return template rows for overdue approvals, with the working days overdue (P14)."""
     calendar = places.calendar() if late else None
     return [
         {
@@ -196,7 +207,7 @@ def _overdue(late: Sequence[tuple[Proposal, datetime]], now: datetime) -> list[d
 
 
 def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
-    """A community's page."""
+    """Return the template context of a community's page."""
     years = queries.cycles_of(place.id)
     going = [y for state in ("open", "moved", "planned") for y in years if y.cycle.state == state]
     current = next(iter([*going, *years]), None)
@@ -256,19 +267,20 @@ HELP = (
     ("附议", N_("附议：邻居提的事您也想办，在提案页上按“附议”"), "front.home"),  # zh only
     ("消息 来信 通知 短信", N_("消息"), "letters.inbox"),  # zh only
 )
-"""Words for which the program's own pages are the answer."""
+"""Search keywords that suggest a help page: (keywords, title, endpoint)."""
 
 
 def _asks(typed: str, words: str) -> bool:
+    """Return whether the search text contains any of the space-separated `words`."""
     return any(word in typed for word in words.split())
 
 
 def search(asked: Mapping[str, str]) -> dict[str, Any]:
-    """What was asked, and what was found."""
+    """Run the search in the query arguments and return the results page's context, falling back to near matches."""
     typed = text.clean_line(asked.get("q", ""))[:80]
     kind = asked.get("kind", "") if asked.get("kind", "") in SEARCHED else ""
     ways = search_rules.ways(typed)
-    # first the things themselves, then what was posted about them
+    # Show proposals, projects and services before the notices about them.
     first = () if kind else search_queries.search_any(ways, THINGS, limit=FIRST)
     shown = [row.id for row in first]
     first = () if after_id() else first
@@ -291,7 +303,10 @@ def search(asked: Mapping[str, str]) -> dict[str, Any]:
 
 
 def _found_line(row: SearchEntry) -> dict[str, str]:
-    """People's own words as they are; a notice's are the program's, and kept in Chinese alone."""
+    """Convert a search hit to a template row.
+
+    In English, notice titles are translated and their Chinese excerpts dropped.
+    """
     ours = row.kind == "notice" and language() == "en"
     return {
         "title": _(row.title) if ours else row.title,
@@ -303,6 +318,7 @@ def _found_line(row: SearchEntry) -> dict[str, str]:
 
 
 def _session_line(session: Any) -> dict[str, Any]:
+    """Convert a council session to a template row."""
     return {
         "title": _("居民议事会会议"),
         "at": session.starts_at,
@@ -312,6 +328,7 @@ def _session_line(session: Any) -> dict[str, Any]:
 
 
 def _forum_line(forum: Forum) -> dict[str, Any]:
+    """Convert a consultation forum to a template row."""
     return {
         "title": _("%(form)s：%(topic)s", form=_(FORUM_FORMS[forum.form]), topic=forum.topic),
         "at": forum.starts_at,
@@ -321,6 +338,7 @@ def _forum_line(forum: Forum) -> dict[str, Any]:
 
 
 def _round_line(round_: Round, now: datetime) -> dict[str, Any]:
+    """Convert a voting round to a template row."""
     return {
         "title": round_pages.title_of(round_),
         "state": round_pages.state_of(round_),
@@ -331,7 +349,9 @@ def _round_line(round_: Round, now: datetime) -> dict[str, Any]:
 
 
 def _holders(place: Place, now: datetime) -> list[tuple[str, list[str]]]:
-    """Who holds which role here or above, by role in the order of the procedure; supervisors are the projects'."""
+    """Return (role label, holders' names) for roles held in or above the area, except project supervisors and
+    contractors.
+    """
     by_role: dict[str, dict[tuple[int, str], str]] = {}
     for holder in people.holders(place.path, now):
         name = holder.name if holder.place == place.name else f"{holder.name}（{called(holder.place)}）"
@@ -344,7 +364,9 @@ def _holders(place: Place, now: datetime) -> list[tuple[str, list[str]]]:
 
 
 def _by_state(cycle_id: int, resolve_by: str) -> list[tuple[str, int]]:
-    """How many proposals are in each state; urgent orders that an objection stopped are counted apart."""
+    """Return (state label, count) for a cycle's proposals, counting urgent orders stopped by an objection
+    separately.
+    """
     counts, stopped = counts_and_stopped(cycle_id)
     for state in stopped.values():
         counts[state] -= 1
@@ -353,7 +375,10 @@ def _by_state(cycle_id: int, resolve_by: str) -> list[tuple[str, int]]:
 
 
 def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str, Any]:
-    """A cycle's page."""
+    """Return the template context of a cycle's page.
+
+    Raises `Refused` (404) if the community has no cycle that year.
+    """
     years = {y.cycle.year: y for y in queries.cycles_of(place.id)}
     own = require_found(years.get(year), NO_CYCLE)
     shown = queries.notices([own.cycle.id], place.path, now)

@@ -1,4 +1,4 @@
-"""What neighbours pass on of a proposal, a notice or a vote: a text, a picture with its square code, a poster."""
+"""Sharing a proposal, notice or voting round as text, an image with a QR code, or a poster."""
 
 from __future__ import annotations
 
@@ -34,21 +34,22 @@ NO_SUCH_KIND = Refusal(
 
 
 SHORT = 60
-"""Characters of what troubles somebody: more is not read in a group."""
+"""The maximum characters of a proposal's problem statement in a shared message."""
 
 
 class PassedOn(NamedTuple):
-    """What a neighbour reads first, and where it leads."""
+    """The content to share: title, area name, summary and absolute URL."""
 
     title: str
     place: str
     said: str
     address: str
     since: datetime
-    """When it came to stand like this: the date of the file."""
+    """When the item entered its current state; used as the generated file's date."""
 
 
 def _proposal(code: str, now: datetime) -> PassedOn:
+    """Build the shareable summary of a proposal. Raises `Refused` if it has not been submitted."""
     sheet = proposal_pages.load_proposal_page(code)
     one = sheet.proposal
     require(one.number is not None, proposal_rules.NO_PROPOSAL)
@@ -61,11 +62,13 @@ def _proposal(code: str, now: datetime) -> PassedOn:
 
 
 def _in_short(text: str) -> str:
+    """Collapse whitespace and truncate the text to `SHORT` characters with an ellipsis."""
     first = " ".join(text.split())
     return first if len(first) <= SHORT else f"{first[:SHORT]}…"
 
 
 def _notice(code: str, now: datetime) -> PassedOn:
+    """Build the shareable summary of a notice."""
     posted = notice_pages.posted(code)
     title, said = notice_showing.title(posted.notice), notice_showing.sentence(posted.entry)
     address = url_for("notices.notice", code=posted.notice.code)
@@ -73,6 +76,7 @@ def _notice(code: str, now: datetime) -> PassedOn:
 
 
 def _round(code: str, now: datetime) -> PassedOn:
+    """Build the shareable summary of a voting round."""
     one = rounds.round_or_404(code)
     said = round_pages.state_of(one)
     if one.state == "open" and one.resolve_by == "residents":
@@ -82,6 +86,7 @@ def _round(code: str, now: datetime) -> PassedOn:
 
 
 def _made(title: str, place: Place, said: str, path: str, since: datetime) -> PassedOn:
+    """Build a `PassedOn` with the area's display name and the absolute URL for `path`."""
     return PassedOn(
         title, get_place_name(place), said, f"{current_app.extensions['settings'].base_url}{path}", since
     )
@@ -95,23 +100,27 @@ KINDS: Mapping[str, Callable[[str, datetime], PassedOn]] = {
 
 
 def of(kind: str, code: str, now: datetime) -> PassedOn:
-    """What there is to pass on; refused (404) when there is nothing."""
+    """Return the shareable summary of a proposal, notice or round.
+
+    Raises `Refused` (404) if the kind or code is unknown.
+    """
     return require_found(KINDS.get(kind), NO_SUCH_KIND)(code, now)
 
 
 def words(one: PassedOn) -> str:
-    """For a group of neighbours: whoever gets it knows what it is, what to do and where."""
+    """Return the summary as plain text for a chat group: area, title, status and URL."""
     return f"【{one.place}】{one.title}\n{one.said}\n{one.address}"
 
 
 def drawn(one: PassedOn, form: str) -> bytes:
-    """`png` for a telephone, `pdf` for the wall."""
+    """Render the summary with a QR code, as a `png` card for phones or a `pdf` poster."""
     ask, note = _("用微信扫一扫，看全文"), _("不方便上网，请到社区服务窗口，工作人员当面代办。")
     return _drawn(one, form, ask, note, _("网址的二维码"))
 
 
 @lru_cache(maxsize=64)
 def _drawn(one: PassedOn, form: str, ask: str, note: str, alt: str) -> bytes:
+    """Typeset the share card or poster (cached). `ask`, `note` and `alt` are the translated captions."""
     told = {
         "card": form == "png",
         "office": one.place,

@@ -1,4 +1,4 @@
-"""Passing on what is public: the page with the text, the picture and the poster."""
+"""Views for sharing a public item as text, an image or a poster."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from micro_projects.web.pdf.documents import pdf
 @bp.get("/pass-on/<kind>/<code>")
 @allow("front.read")
 def pass_on(kind: str, code: str) -> Any:
-    """What to send to the neighbours."""
+    """Show the share page for a proposal, notice or round."""
     one = passing_on.of(kind, code, now())
     return render_template("front/pass_on.html", one=one, words=passing_on.words(one), kind=kind, code=code)
 
@@ -25,7 +25,7 @@ def pass_on(kind: str, code: str) -> Any:
 @bp.get("/pass-on/<kind>/<code>.png")
 @allow("front.read")
 def passed_picture(kind: str, code: str) -> Any:
-    """The picture, which previews of a link show as well."""
+    """Send an item's PNG share card, which is also used in link previews."""
     one = passing_on.of(kind, code, now())
     with acquire_slot():
         return Response(passing_on.drawn(one, "png"), mimetype="image/png")
@@ -34,7 +34,7 @@ def passed_picture(kind: str, code: str) -> Any:
 @bp.get("/pass-on/<kind>/<code>.pdf")
 @allow("front.read")
 def poster(kind: str, code: str) -> Any:
-    """The poster."""
+    """Send an item's printable PDF poster."""
     one = passing_on.of(kind, code, now())
     with acquire_slot():
         return pdf(passing_on.drawn(one, "pdf"), code)

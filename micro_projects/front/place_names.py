@@ -1,4 +1,4 @@
-"""What a place is called in the reader's language, where a list or a desk's line brings its Chinese name alone."""
+"""Translation of area names where only the Chinese name is at hand."""
 
 from __future__ import annotations
 
@@ -11,7 +11,10 @@ from micro_projects.web.i18n.locale import language
 
 
 def called(name: str | None) -> str:
-    """No place is ever renamed: a process reads their names once, and again when it meets a new one."""
+    """Return an area's name in the reader's language, falling back to Chinese.
+
+    Names never change, so they are cached per process.
+    """
     if not name or language() != "en":
         return name or ""
     english: dict[str, str] = current_app.extensions.get("english_places", {})
@@ -21,6 +24,6 @@ def called(name: str | None) -> str:
 
 
 def _english() -> dict[str, str]:
-    """By the Chinese name; empty where places of one name differ in English."""
+    """Return Chinese name -> English name for all areas; empty where areas with the same name differ in English."""
     query = select(Place.name, func.min(Place.name_en), func.max(Place.name_en)).group_by(Place.name)
     return {name: first if first == last else "" for name, first, last in db.session.execute(query)}

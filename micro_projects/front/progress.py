@@ -1,4 +1,4 @@
-"""A cycle as the pages show it: its standing, the dates of its stations, and what is open to whoever looks."""
+"""View models for a cycle's progress: current stage, stage dates and the actions open to the visitor."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from micro_projects.web.formatting import ZONE, get_place_name, short_day
 
 @dataclass(frozen=True, slots=True)
 class Progress:
-    """A community's cycle at a moment. `round` is the newest that is not void."""
+    """A snapshot of a community's cycle. `round` is its newest non-void voting round."""
 
     place: Place
     cycle: Cycle
@@ -40,7 +40,7 @@ class Progress:
 
     @property
     def words(self) -> str:
-        """One sentence about today."""
+        """A translated sentence describing the cycle's current status."""
         if station_rules.EXECUTE in self.standing.left_out:
             return str(_(station_rules.NOTHING_BUILT))
         why = self.standing.why
@@ -49,12 +49,12 @@ class Progress:
 
     @property
     def by_council(self) -> bool:
-        """Whether the council resolves: by the pack, or because too few voted."""
+        """Whether the council decides instead of the residents, by the rules or because of low turnout."""
         return (self.round or self.cycle.pack).resolve_by == "council"
 
     @property
     def url(self) -> str:
-        """The cycle's page."""
+        """The URL of the cycle's page."""
         return link("front.cycle", place=self.place.code, year=self.cycle.year)
 
 
@@ -67,9 +67,9 @@ def progress(
     *,
     dated: bool = True,
 ) -> Progress:
-    """Where a cycle stands, from its notices and rounds (those of other cycles are left out).
+    """Compute a cycle's progress from its notices and rounds, ignoring those of other cycles.
 
-    Not `dated` it has no dates of its stations: for a list that says one sentence of each.
+    Stage dates are omitted unless `dated`.
     """
     cycle = year.cycle
     own = [s for s in shown if s.notice.cycle_id == cycle.id and s.notice.owner_code == cycle.code]
@@ -88,6 +88,7 @@ def progress(
 
 
 def _vote(one: Round, now: datetime) -> Vote:
+    """Summarise a voting round for the stage rules."""
     return Vote(
         one.state == "adopted",
         one.opens_at,
@@ -102,6 +103,7 @@ def _vote(one: Round, now: datetime) -> Vote:
 
 
 def _dates(year: Year, gates: Mapping[str, Posted], round_: Round | None, now: datetime) -> list[str]:
+    """Return a formatted date range for each of the cycle's seven stages."""
     proposing, deliberating = year.phases["proposing"], year.phases["deliberating"]
     voting: tuple[datetime, datetime | None] = (year.phases["voting"][0], None)
     if round_ and not round_.without_vote:
@@ -118,24 +120,27 @@ def _dates(year: Year, gates: Mapping[str, Posted], round_: Round | None, now: d
 
 
 def _span(starts: datetime, ends: datetime | None) -> str:
+    """Format a phase's date range, or its earliest start if it has no end."""
     if ends is None:
         return str(_("最早%(day)s", day=short_day(starts)))
     return f"{short_day(starts)}–{short_day(_last_day(ends))}"
 
 
 def _notice_span(notice: Posted | None) -> str:
+    """Format a notice's period; empty if there is no notice or it has no period."""
     if notice is None or notice.ends_at is None:
         return ""
     return f"{short_day(notice.posted_at)}–{short_day(_last_day(notice.ends_at))}"
 
 
 def _last_day(ends: datetime) -> datetime:
+    """Return the last instant before the exclusive end `ends`."""
     return ends - timedelta.resolution
 
 
 @dataclass(frozen=True, slots=True)
 class Open:
-    """An act open to somebody, with the page where it is done."""
+    """An action available to the visitor, with the URL where it is done."""
 
     what: str
     text: str
@@ -143,7 +148,7 @@ class Open:
     label: str
     until: datetime | None
     more: list[tuple[str, str]]
-    """What else is open: label and address."""
+    """Other available actions, as (label, URL)."""
 
 
 def open_to(
@@ -157,10 +162,11 @@ def open_to(
     voter: bool | None = None,
     under_way: bool = False,
 ) -> Open | None:
-    """What is open to somebody in a community now: the most pressing act, the others small beside it.
+    """Return the most urgent action open to the visitor in a community, with the others attached; None if there is
+    none.
 
-    `voter`: whether they stand on the frozen roll of the round that is open. `under_way`: a later cycle is, so that
-    none is to be planned.
+    `voter` is whether they are on the open round's frozen roll. `under_way` means a later cycle exists, so planning
+    is not offered.
     """
     round_ = now_at.round if now_at else None
     visitor = rules.Visitor(
@@ -188,10 +194,11 @@ def open_to(
 
 
 _DATED = ("propose", "notice", "vote", "ballot")
-"""Pages whose act ends with today's station."""
+"""Page keys whose action ends with the current stage."""
 
 
 def _pages(place: Place, now_at: Progress | None, sessions: Sequence[CouncilSession]) -> dict[str, str]:
+    """Return the URL for each `Offer.page` key; empty where the page is unavailable."""
     pages = {
         "plan": link("cycles.plan", place=place.code),
         "convene": link("council.convene", place=place.code),
@@ -214,7 +221,9 @@ def _pages(place: Place, now_at: Progress | None, sessions: Sequence[CouncilSess
 
 
 def current_notice(now_at: Progress) -> Notice | None:
-    """The notice whose period is today's station; else the newest of its kind, or of all."""
+    """Return the notice that controls the current stage, else the newest of its kind or of any kind; None if there
+    is none.
+    """
     standing = now_at.standing
     kind = _GATES.get(standing.at)
     alike = [s.notice for s in now_at.shown if kind in (None, s.notice.kind)]
@@ -226,7 +235,7 @@ _GATES = {station_rules.D1: "D1", station_rules.D2: "D2", station_rules.D3: "D3"
 
 
 def notice_line(shown: Shown, places: dict[int, Place]) -> dict[str, Any]:
-    """A running notice as one line of a list."""
+    """Convert a notice to a template row with its period and number of open objections."""
     notice = shown.notice
     place = places.get(notice.place_id)
     return {

@@ -1,4 +1,4 @@
-"""What the front pages read: each a fixed number of statements, whatever the number of communities."""
+"""Queries for the front pages. The number of queries does not grow with the number of communities."""
 
 from __future__ import annotations
 
@@ -56,12 +56,13 @@ class Year(NamedTuple):
 
 
 def newest_cycles(place_ids: Sequence[int]) -> dict[int, Year]:
-    """Each community's open cycle, else its newest: one statement. What is planned hides nothing that runs."""
+    """Return each community's open cycle, or else its newest, keyed by community id."""
     return {year.cycle.place_id: year for year in _years(*_newest(place_ids))}
 
 
 @built_once
 def _newest(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
+    """Build the query for each community's open or else newest cycle, joined to its phases."""
     rank = Cycle.year + case((Cycle.state == "open", 10_000), else_=0)
     newest = (
         select(SubjectRow.place_id, func.max(rank).label("rank"))
@@ -75,34 +76,38 @@ def _newest(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
 
 
 def begun() -> dict[int, bool]:
-    """The communities that have a cycle, and whether one is open: one statement."""
+    """Return community id -> whether it has an open cycle, for communities with any cycle."""
     return {place_id: bool(is_open) for place_id, is_open in db.session.execute(*_begun())}
 
 
 @built_once
 def _begun() -> Select[int, int]:
+    """Build the query for (community id, has an open cycle)."""
     query = select(SubjectRow.place_id, func.max(case((Cycle.state == "open", 1), else_=0)))
     query = query.join(Cycle, Cycle.id == SubjectRow.id).where(SubjectRow.kind == Cycle.KIND)
     return query.group_by(SubjectRow.place_id)
 
 
 def cycles_of(place_id: int) -> list[Year]:
-    """A community's cycles, newest first: one statement."""
+    """Return a community's cycles with their phases, newest first."""
     return _years(*_all_years(place_id))
 
 
 @built_once
 def _all_years(place_id: int) -> Select[Cycle, Phase]:
+    """Build the query for a community's cycles joined to their phases."""
     return _with_phases().where(SubjectRow.place_id == place_id)
 
 
 def _with_phases() -> Select[Cycle, Phase]:
+    """Build the base query for cycles joined to their phases, newest first."""
     query = select(Cycle, Phase).join(SubjectRow, SubjectRow.id == Cycle.id)
     query = query.where(SubjectRow.kind == Cycle.KIND).options(contains_eager(Cycle.subject))
     return query.join(Phase, Phase.cycle_id == Cycle.id).order_by(Cycle.year.desc(), Cycle.id)
 
 
 def _years(query: Select[Cycle, Phase], given: dict[str, Any]) -> list[Year]:
+    """Execute a (cycle, phase) query with parameters `given` and group the phases by cycle."""
     found: dict[int, Year] = {}
     for cycle, phase in db.session.execute(query, given):
         year = found.setdefault(cycle.id, Year(cycle, {}))
@@ -111,14 +116,16 @@ def _years(query: Select[Cycle, Phase], given: dict[str, Any]) -> list[Year]:
 
 
 class Shown(NamedTuple):
-    """A notice with how much of it was let go and how many objections are open."""
+    """A notice with its counts of released subjects and open objections."""
 
     notice: Notice
     posted: Posted
 
 
 def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
-    """The notices that gate these cycles, and the `RUNNING` below `path` that end next: one statement, oldest first."""
+    """Return these cycles' stage notices (C1, D1–D3) and the `RUNNING` soonest-ending notices under `path`, oldest
+    first.
+    """
     found: dict[int, Shown] = {}
     for n, outage, *counted in db.session.execute(*_notices(cycle_ids, path, now)):
         posted = Posted(n.kind, n.posted_at, n.ends_at, *counted)
@@ -131,6 +138,7 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
 
 @built_once
 def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tuple[Any, ...]]:
+    """Build the query for stage notices and running notices, with their counts and any uncompensated outage."""
     subjects, released = (
         _of_notice(what, NoticeSubject.notice_id)
         for what in (func.count(), func.count(NoticeSubject.released_at))
@@ -150,22 +158,25 @@ def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tupl
     gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
     running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
     soonest = select(Notice.id).where(running).order_by(Notice.ends_at, Notice.id).limit(RUNNING).subquery()
-    either = union_all(select(Notice.id).where(gates), select(soonest.c.id))  # each by its index
+    # a union lets each half use its index
+    either = union_all(select(Notice.id).where(gates), select(soonest.c.id))
     query = select(Notice, Outage, *counted).outerjoin_from(Notice, Outage, unaccounted())
     return query.where(Notice.id.in_(either)).order_by(Notice.id)
 
 
 def _of_notice(what: Any, of: Any) -> Select[int]:
-    """Figured for each notice by itself: a district has thousands, a page shows some."""
+    """Build a subquery computing `what` over rows whose column `of` is the outer notice's id, so only listed
+    notices are counted.
+    """
     return select(what).where(of == Notice.id)
 
 
 def meetings(
     path: str, now: datetime, cycle_ids: Sequence[int] | None = None, *, open_in: int = 0
 ) -> tuple[list[CouncilSession], list[Round]]:
-    """Sessions to come or running below a path, soonest first, and every round that is not void: one statement.
+    """Return (upcoming or running council sessions, non-void voting rounds) under `path`, in one query.
 
-    With `cycle_ids` the rounds of these cycles alone, and those that are open in the community `open_in`.
+    With `cycle_ids`, rounds are limited to those cycles plus any open round in community `open_in`.
     """
     asked = _meetings(path) if cycle_ids is None else _meetings_of(path, cycle_ids, open_in)
     rows: Sequence[Any] = db.session.execute(*asked).all()
@@ -174,22 +185,26 @@ def meetings(
 
 @built_once
 def _meetings(path: str) -> Select[CouncilSession, Round]:
+    """Build the query for live sessions and all non-void rounds under `path`."""
     return _met(path, SubjectRow.place_id.in_(places.ids_below(path)))
 
 
 @built_once
 def _meetings_of(path: str, cycle_ids: Sequence[int], open_in: int) -> Select[CouncilSession, Round]:
+    """Build the query for live sessions, these cycles' rounds and open rounds in community `open_in`."""
     running = and_(SubjectRow.place_id == open_in, Round.state == "open")
     return _met(path, SubjectRow.cycle_id.in_(cycle_ids), running)
 
 
 def _met(path: str, *counting: ColumnElement[bool]) -> Select[CouncilSession, Round]:
+    """Build the query for live sessions and for non-void rounds that match any `counting` condition, under `path`."""
     live = CouncilSession.state.in_(("convened", "checking_in", "open"))
     of_rounds = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
     of_rounds = of_rounds.where(
         SubjectRow.kind == Round.KIND, Round.state != "void", Round.imported.is_(False)
     )
-    rounds = (of_rounds.where(counts).correlate(None) for counts in counting)  # each by its index
+    # a union lets each part use its index
+    rounds = (of_rounds.where(counts).correlate(None) for counts in counting)
     either = union_all(select(CouncilSession.id).where(live).correlate(None), *rounds)
     return (
         select(CouncilSession, Round)
@@ -198,22 +213,22 @@ def _met(path: str, *counting: ColumnElement[bool]) -> Select[CouncilSession, Ro
         .outerjoin(Round, Round.id == SubjectRow.id)
         .where(SubjectRow.id.in_(either), starts_with(SubjectRow.path, path))
         .order_by(CouncilSession.starts_at, SubjectRow.id)
-        # A row is one or the other: the subject joined here is its own, never asked of the one that is missing.
+        # Each row is either a session or a round; the joined subject belongs to whichever is present.
         .options(contains_eager(CouncilSession.subject), contains_eager(Round.subject))
     )
 
 
 @unpacks_until("matters")
 class AtHand(NamedTuple):
-    """What a community has at hand."""
+    """The headline counts for a community's page."""
 
     proposals: dict[str, int]
-    """How many submitted ones of the cycle are in each state."""
+    """The cycle's submitted proposals, counted by state."""
     roll: int
     projects: int
-    """Not ended, of any year."""
+    """Unfinished projects of any year."""
     matters: int
-    """Not answered yet, or the answer not confirmed."""
+    """Service requests that are unanswered or whose answer is unconfirmed."""
     running_year: int = 0
     """The newest year with a project under way; 0 if there is none."""
     project_year: int = 0
@@ -221,7 +236,7 @@ class AtHand(NamedTuple):
 
 
 def at_hand(cycle_id: int, place_id: int) -> AtHand:
-    """All of it: one statement."""
+    """Return a community's headline counts (proposals, roll, projects, service requests) in one query."""
     found = {row[0]: row[1] for row in db.session.execute(*_at_hand(cycle_id, place_id))}
     names = ("roll", "projects", "matters", "running_year", "project_year")
     others = [found.pop(f".{name}", 0) or 0 for name in names]
@@ -230,6 +245,10 @@ def at_hand(cycle_id: int, place_id: int) -> AtHand:
 
 @built_once
 def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
+    """Build the union query of (name, number) rows for `AtHand`.
+
+    Names starting with a dot are not proposal states.
+    """
     here = SubjectRow.place_id == place_id
     roll = select(literal(".roll"), func.count()).where(
         RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
@@ -241,6 +260,7 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
     running = Project.state.not_in(PROJECT.finals)
 
     def select_year(name: str) -> Select[str, int]:
+        """Build the query for the newest cycle year with a project in the community, labelled `name`."""
         query = select(literal(name), func.max(Cycle.year)).select_from(SubjectRow)
         query = query.join(Project, Project.id == SubjectRow.id).join(Cycle, Cycle.id == SubjectRow.cycle_id)
         return query.where(here, SubjectRow.kind == Project.KIND)
@@ -256,7 +276,7 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
 
 
 def by_state(cycle_id: int) -> dict[str, int]:
-    """How many submitted proposals of a cycle are in each state."""
+    """Count a cycle's submitted proposals by state."""
     return {row[0]: row[1] for row in db.session.execute(*_by_state(cycle_id))}
 
 
@@ -264,13 +284,13 @@ _by_state = built_once(select_counts)
 
 
 def counts(cycle_id: int, place_id: int) -> tuple[dict[str, int], int]:
-    """How many submitted proposals of a cycle are in each state, and the size of the roll: one statement."""
+    """Return the cycle's submitted proposals counted by state, and the size of the community's roll."""
     found = at_hand(cycle_id, place_id)
     return found.proposals, found.roll
 
 
 def ready(check: Callable[[], bool]) -> bool:
-    """Whether the application's own check passes; a database that does not answer is not ready."""
+    """Return the result of a readiness check, or False if it raises a database error."""
     try:
         return check()
     except SQLAlchemyError:
@@ -279,10 +299,14 @@ def ready(check: Callable[[], bool]) -> bool:
 
 
 def unready(check: Callable[[], str]) -> str:
-    """Why people cannot be served, as the application's own check says; empty when they can."""
+    """Return the reason `check` gives for not being ready, or an empty string if ready.
+
+    Database errors become a reason.
+    """
     why = "the database does not answer"
 
     def fine() -> bool:
+        """Run the check, store its reason and return whether it passed."""
         nonlocal why
         why = check()
         return not why

@@ -1,4 +1,4 @@
-"""The one thing open to somebody at a cycle's station: pure. The page shows it, the acts themselves decide."""
+"""Pure choice of the action to suggest to a visitor at each cycle stage. Permissions are enforced by the commands."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from micro_projects.kernel.refusal import N_
 
 @dataclass(frozen=True, slots=True)
 class Offer:
-    """`what` is open, done at the page named `page` (a key the caller knows the address of)."""
+    """A suggested action: title, explanation, page key (which the caller resolves to a URL) and button label."""
 
     what: str
     text: str
@@ -31,16 +31,16 @@ class Offer:
 
 @dataclass(frozen=True, slots=True)
 class Visitor:
-    """Who looks: roles held here, whether on this roll, whether signed in, and whether they voted already."""
+    """The visitor's roles in the community and their roll, sign-in and voting status."""
 
     roles: frozenset[str] = frozenset()
     on_roll: bool = False
     signed_in: bool = False
     voted: bool = False
     household: bool = False
-    """Their household has one ballot, whoever casts it."""
+    """Whether the round has one ballot per household."""
     on_web: bool = True
-    """They may vote with their account: the round has that way, and they handed in no paper."""
+    """Whether they can vote online: the round allows it and they have not handed in a paper ballot."""
 
 
 PLAN = Offer(
@@ -84,7 +84,7 @@ DISCUSS = Offer(
 )
 VOTE = Offer(N_("投票选您想先办的项目"), N_("截止前可以改，以最后一次为准。"), "vote", N_("去投票"))
 CAST = replace(VOTE, page="ballot")
-"""Who may vote needs no page between."""
+"""Eligible voters go straight to the ballot."""
 VOTED = Offer(
     N_("您的选票已经收到"),
     N_("截止前还可以改投，以最后一次为准。结果在截止后公布。"),
@@ -150,12 +150,13 @@ _NOTICE_OVER = ("letter_box", "box_checked", "notice_owed")
 
 
 def offers(who: Visitor, standing: Standing | None, pages: Collection[str]) -> list[Offer]:
-    """What is open to somebody, the most pressing first; only what has a page in `pages`."""
+    """Return the actions to suggest to the visitor, most urgent first, limited to those whose page is in `pages`."""
     wanted = (VOTE if one is CAST and CAST.page not in pages else one for one in _wanted(who, standing))
     return [offer for offer in wanted if offer.page in pages]
 
 
 def _wanted(who: Visitor, standing: Standing | None) -> list[Offer]:
+    """Return the actions that suit the visitor's roles and the cycle's stage, most urgent first."""
     if standing is None:
         return [PLAN] if who.roles & {"moderator", "worker"} else []
     found: list[Offer] = []
@@ -189,5 +190,6 @@ def _wanted(who: Visitor, standing: Standing | None) -> list[Offer]:
 
 
 def _received(who: Visitor) -> Offer:
+    """Return the "ballot received" message, adjusted for household and offline voting."""
     offer = HOUSEHOLD_VOTED if who.household else VOTED
     return offer if who.on_web else replace(offer, text=N_("结果在截止后公布。"), label=RESULT.label)

@@ -1,4 +1,4 @@
-"""Finding what was disclosed."""
+"""Search index queries."""
 
 from __future__ import annotations
 
@@ -20,11 +20,14 @@ def search_any(
     limit: int = 20,
     but: Collection[int] = (),
 ) -> Sequence[SearchEntry]:
-    """Entries that contain every term of one of the ways to ask, but those already shown: one statement."""
+    """Return the newest entries that contain all the terms of any one list in `ways`.
+
+    Filters by `kinds` and area `path`. `before` is the pagination id and `but` lists ids to exclude.
+    """
     if not ways:
         return []
     each = []
-    for terms in ways:  # the newest of each way alone: a common word stands in thousands
+    for terms in ways:  # limit each alternative separately: a common word matches thousands
         query = _holding(terms).join(SearchEntry, SearchEntry.id == SearchTerm.entry_id)
         if kinds:
             query = query.where(SearchEntry.kind.in_(kinds))
@@ -40,7 +43,7 @@ def search_any(
 
 
 def _holding(terms: Sequence[str]) -> Select[int]:
-    """Ids of entries with all of these: the longest is the rarest guess and drives, the others only check."""
+    """Build the query for ids of entries that contain all the terms, driven by the longest (probably rarest)."""
     first, *others = sorted(terms, key=len, reverse=True)
     query = select(SearchTerm.entry_id).where(SearchTerm.term == first)
     for term in others:
@@ -50,10 +53,11 @@ def _holding(terms: Sequence[str]) -> Select[int]:
 
 
 def entry(kind: str, code: str) -> SearchEntry | None:
-    """What is indexed of a thing, if anything is."""
+    """Return an item's search entry, or None."""
     return db.session.scalars(*_entry(kind, code)).first()
 
 
 @built_once
 def _entry(kind: str, code: str) -> Select[SearchEntry]:
+    """Build the query for an item's search entry."""
     return select(SearchEntry).where(SearchEntry.kind == kind, SearchEntry.code == code)

@@ -1,4 +1,4 @@
-"""Which terms a text is found by, and which a question asks for: pure."""
+"""Pure tokenisation of indexed text and search queries."""
 
 from __future__ import annotations
 
@@ -7,18 +7,22 @@ import re
 from micro_projects.kernel.text import CJK, bigrams
 
 MOST_INDEXED = 2_000
-"""Characters of a text that are indexed."""
+"""The maximum characters of a body that are indexed."""
 LONGEST_TERM = 600
-"""Characters of a word that is indexed: PostgreSQL refuses a key of more than 2,704 bytes."""
+"""The maximum length of an indexed term. PostgreSQL rejects keys over 2,704 bytes."""
 MOST_ASKED = 8
-"""Terms of a question; more would find nothing that these do not."""
+"""The maximum number of terms used from a query."""
 _SIGN = "[0-9A-Za-z０-９Ａ-Ｚａ-ｚ]"
 _BESIDE_SIGN = re.compile(f"(?<={_SIGN})[{CJK}]|[{CJK}](?={_SIGN})")
-"""A character that a question has alone, as in 3栋 and 第2网格."""  # zh only
+"""Matches a Chinese character next to a digit or letter (3栋, 第2网格), which a query yields as a single-character
+term.
+"""  # zh only
 
 
 def indexed(title: str, body: str) -> list[str]:
-    """Every term of an entry, once: pairs and words, and alone each character of its title or beside a number."""
+    """Return an entry's distinct terms: bigrams and words, plus single characters from the title or next to a digit
+    or letter.
+    """
     body = body[:MOST_INDEXED]
     singles = [term for character in (*title, *_BESIDE_SIGN.findall(body)) for term in bigrams(character)]
     return sorted(term for term in {*bigrams(title), *singles, *bigrams(body)} if len(term) <= LONGEST_TERM)
@@ -44,14 +48,14 @@ SAME = tuple(
 监控 摄像头
 """.strip().splitlines()  # zh only
 )
-"""Words that people use for the same thing: who asks for one finds all."""
+"""Synonym groups: searching for one word finds the others."""
 MOST_WAYS = 6
 SHORTEST = 3
-"""Characters of a question in which one may be wrong."""
+"""The minimum query length for tolerating one wrong character."""
 
 
 def ways(typed: str) -> list[list[str]]:
-    """The terms of a question, and of the same question in other words; an entry must answer one of them."""
+    """Return the term lists for a query and its synonym variants. An entry must match one of them."""
     questions = [typed]
     for words in SAME:
         said = max((word for word in words if word in typed), key=len, default="")
@@ -61,14 +65,14 @@ def ways(typed: str) -> list[list[str]]:
 
 
 def nearly(typed: str) -> list[list[str]]:
-    """The terms of a question in which one character is wrong: what is left without each of them in turn."""
+    """Return term lists for a Chinese query with each character left out in turn, to tolerate one typo."""
     plain = "".join(typed.split())[:MOST_ASKED]
     if len(plain) < SHORTEST or any(character.isascii() for character in plain):
-        return []  # half a number is another number
+        return []  # dropping a digit would give a different number
     left = [asked(f"{plain[:at]} {plain[at + 1 :]}") for at in range(len(plain))]
     return [terms for terms in left if any(len(term) > 1 for term in terms)]
 
 
 def asked(typed: str) -> list[str]:
-    """The terms of a question, the first few: an entry must contain all of them."""
+    """Return a query's first `MOST_ASKED` distinct terms, all of which an entry must contain."""
     return list(dict.fromkeys(bigrams(typed)))[:MOST_ASKED]

@@ -1,4 +1,4 @@
-"""Home, a community's page, a cycle's page, the desk, preferences."""
+"""Views for the home, community, cycle, task-list and search pages, health checks and preferences."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ YEAR = 365 * 24 * 3600
 @bp.get("/")
 @allow("front.read")
 def home() -> Any:
-    """What is happening with our money, and what one can do now; in 长辈版 the second alone."""
+    """Show the home page, or its simplified version in large-print mode (长辈版)."""
     if request.cookies.get(SIZE_COOKIE) == "large":
         return render_template("front/easy.html", **easy.home(get_actor_or_none(), now()))
     return render_template("front/home.html", **pages.home(get_actor_or_none(), now()))
@@ -33,7 +33,7 @@ def home() -> Any:
 @bp.get("/c/<place>")
 @allow("front.read")
 def community(place: str) -> Any:
-    """A community: its cycle today, what runs, who holds which role."""
+    """Show a community's page: its current cycle, running notices and role holders."""
     found = places.community(place)
     return render_template("front/community.html", **pages.community(found, get_actor_or_none(), now()))
 
@@ -41,7 +41,7 @@ def community(place: str) -> Any:
 @bp.get("/c/<place>/<int:year>")
 @allow("front.read")
 def cycle(place: str, year: int) -> Any:
-    """A year's cycle: its stations with dates, its rules, its money, its lists."""
+    """Show a cycle's page: stages and dates, rules, budget and links."""
     found = places.community(place)
     return render_template("front/cycle.html", **pages.cycle(found, year, get_actor_or_none(), now()))
 
@@ -49,7 +49,7 @@ def cycle(place: str, year: int) -> Any:
 @bp.get("/c/<place>/<int:year>/proof")
 @allow("front.read")
 def cycle_proof(place: str, year: int) -> Any:
-    """For who checks by themselves: what the cycle's rules are known by, and where its evidence is."""
+    """Show the hash of a cycle's rules and links to its evidence, for independent verification."""
     found = places.community(place)
     own = cycles.cycle(place, year)
     return render_template("front/proof.html", place=found, cycle=own)
@@ -58,35 +58,37 @@ def cycle_proof(place: str, year: int) -> Any:
 @bp.get("/desk")
 @allow("front.desk")
 def desk() -> Any:
-    """A person's own work list."""
+    """Show the current user's task list."""
     return render_template("front/desk.html", **desks.desk(get_actor(), now()))
 
 
 @bp.get("/search")
 @allow("front.read")
 def search() -> Any:
-    """Everything disclosed, by the words in it."""
+    """Show search results over public content."""
     return render_template("front/search.html", **pages.search(request.args))
 
 
 @bp.get("/help")
 @allow("front.read")
 def help_page() -> Any:
-    """How to have everything done in person (代办)."""
+    """Show how to get assisted service in person (代办)."""
     return render_template("front/help.html", places=places.communities())
 
 
 @bp.get("/healthz")
 @allow("front.read")
 def healthz() -> Any:
-    """Whether this process answers."""
+    """Respond ``ok`` as a liveness probe."""
     return Response("ok\n", mimetype="text/plain")
 
 
 @bp.get("/readyz")
 @allow("front.read")
 def readyz() -> Any:
-    """Whether people can be served: the database answers, has a district, and the clock ticks; else why."""
+    """Respond 200 if the database works, a district exists and the scheduler is running; otherwise 503 with the
+    reason.
+    """
     why = queries.unready(current_app.extensions["unready"])
     if not why and not is_founded():
         why = UNFOUNDED
@@ -97,7 +99,7 @@ def readyz() -> Any:
 @bp.get("/robots.txt")
 @allow("front.read")
 def robots() -> Any:
-    """Search engines may read what is public; not what needs a sign-in, nor every search."""
+    """Send robots.txt, which excludes sign-in-only pages and search."""
     base: str = current_app.extensions["settings"].base_url.rstrip("/")
     closed = (f"Disallow: /{path}" for path in _NOT_INDEXED)
     lines = ("User-agent: *", *closed, "", f"Sitemap: {base}{url_for('open_data.sitemap')}", "")
@@ -110,7 +112,7 @@ _NOT_INDEXED = ("account", "audit", "desk", "letters", "people", "preferences", 
 @bp.post("/preferences")
 @allow("front.preferences")
 def preferences() -> Any:
-    """Language and print size, kept in the browser only."""
+    """Store the language and print size in cookies, then redirect back."""
     response = redirect(same_site(request.form.get("next"), url_for("front.home")), 303)
     if request.form.get("lang") in LOCALES:
         response.set_cookie(COOKIE, request.form["lang"], max_age=YEAR, samesite="Lax", httponly=True)

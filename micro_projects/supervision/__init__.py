@@ -1,1 +1,4 @@
-"""Who looks over it: supervisors, residents afterwards, auditors, and what was learnt."""
+"""Oversight of projects and procedure: resident supervisors, evaluations, audits and lessons learnt.
+
+The subpackages are `oversight`, `evaluations`, `audits` and `library`. Start with `oversight`.
+"""

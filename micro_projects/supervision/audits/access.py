@@ -1,4 +1,4 @@
-"""Who audits, who is heard, who reads. An audit changes nothing of what it looks at."""
+"""Permissions for audits. An audit never changes the records it examines."""
 
 from micro_projects.web.access import ANYONE, THE_CLOCK, role
 

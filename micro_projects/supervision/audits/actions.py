@@ -1,4 +1,4 @@
-"""Acts of an audit, in order: opened, extended, heard, reported or ended. What is done within it: `…_actions.py`."""
+"""Commands for an audit's lifecycle: open, extend, hear, report or end. Other audit work is in ``*_actions.py``."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ from micro_projects.web.formatting import ZONE
 def open_audit(
     by: Actor, place: Place, title: str, questions: str, since: date, until: date, ends: date, now: datetime
 ) -> Audit:
-    """Open an audit: its scope and term are disclosed before anything is looked at. `ends` is its last day."""
+    """Open and return an audit of the days `since` to `until`, running until `ends`.
+
+    Its scope and term are published and the audited staff notified.
+    """
     permit(by, "audit.open", place.id, place.path)
     require_independent(by, place.path)
     today = now.astimezone(ZONE).date()
@@ -61,12 +64,15 @@ def open_audit(
 
 
 def secret_of(code: str) -> bytes:
-    """What an audit's samples are drawn with: the page that shows what will be published must say the same twice."""
+    """Return the audit's sampling secret.
+
+    It is derived from the code so that the preview and the real transaction agree.
+    """
     return vault().index("audit", code)
 
 
 def extend(by: Actor, audit: Audit, ends: date, now: datetime) -> None:
-    """Give an audit more time; disclosed."""
+    """Extend a running audit to the later day `ends` and publish the change."""
     permit(by, "audit.extend", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(audit.state in queries.RUNNING, rules.NOT_RUNNING)
@@ -79,7 +85,10 @@ def extend(by: Actor, audit: Audit, ends: date, now: datetime) -> None:
 
 
 def hear(by: Actor, audit: Audit, draft: str, now: datetime) -> None:
-    """Send the draft report to be heard: every drawn item must have been looked at before."""
+    """Send the draft report to the audited staff for comment.
+
+    Raises `Refused` if a sampled item has no working paper.
+    """
     permit(by, "audit.hear", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(draft.strip(), rules.SAYS_NOTHING)
@@ -93,7 +102,7 @@ def hear(by: Actor, audit: Audit, draft: str, now: datetime) -> None:
 
 
 def resume(by: Actor, audit: Audit, now: datetime) -> None:
-    """Take the draft back to look further; who was asked to answer is told."""
+    """Withdraw the draft report to continue auditing, and notify the audited staff."""
     permit(by, "audit.resume", audit.place_id, audit.path)
     require_independent(by, audit.path)
     journal.apply_transition(audit, AUDIT, "resume", by=by, at=now)
@@ -101,7 +110,10 @@ def resume(by: Actor, audit: Audit, now: datetime) -> None:
 
 
 def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
-    """Somebody audited answers to the draft."""
+    """Record an audited staff member's response to the draft report and notify the auditors.
+
+    Raises `Refused` outside the hearing period.
+    """
     office = require_found(queries.heard_as(by, audit), NOT_ALLOWED)
     permit(by, "audit.respond", office.place_id, office.path)
     require(audit.state == "hearing", rules.NO_DRAFT)
@@ -116,7 +128,10 @@ def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
 
 
 def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
-    """Disclose the report with the samples, the findings, the responses, and how often masks were lifted."""
+    """Publish the final report with its samples, findings, responses and unmasking count.
+
+    Raises `Refused` while the hearing period runs, unless the audit covers one community and has a response.
+    """
     permit(by, "audit.report", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(text.strip(), rules.SAYS_NOTHING)
@@ -133,19 +148,20 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
 
 
 def _require_time_over(audit: Audit, refusal: Refusal, now: datetime) -> None:
-    """With the days that an outage took, though the clock has not added them yet."""
+    """Raise `refusal` unless the hearing period is over, counting outage days that the scheduler has yet to add."""
     require(rules.heard(0, audit.hear_until, now), refusal, until=audit.hear_until)
     later = _later_end(audit, now)
     require(later is None, refusal, until=later)
 
 
 def _later_end(audit: Audit, now: datetime) -> datetime | None:
+    """Return the hearing deadline extended for system outages, or None if no extension is owed."""
     since = audit.state_since
     return making_up.later_end(since, places.due_after(since, rules.HEARING_DAYS), now)
 
 
 def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
-    """Give an audit up without a report: disclosed with the reason and the count of lifted masks."""
+    """End an audit without a report, publishing the reason and the unmasking count."""
     permit(by, "audit.end", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(reason.strip(), rules.SAYS_NOTHING)
@@ -155,7 +171,7 @@ def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
 
 
 def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:
-    """The hearing is over: whoever audits is told that the report may follow. Lost days are made up first."""
+    """Notify the auditors that the hearing period is over, or extend it first if an outage took days from it."""
     permit(by, "audit.remind", audit.place_id, audit.path)
     if later := _later_end(audit, now):
         audit.hear_until = later
@@ -167,10 +183,10 @@ def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:
 
 
 def period(audit: Audit) -> tuple[datetime, datetime]:
-    """The instants between which what is looked at happened: half-open."""
+    """Return the audited period as a half-open range of datetimes."""
     return midnight(audit.since_on, ZONE), midnight(audit.until_on, ZONE, 1)
 
 
 def require_independent(by: Actor, path: str) -> None:
-    """Refuse whoever handles what is audited."""
+    """Raise `Refused` if the actor also holds an operational role in the audited area."""
     require(rules.independent(path, [(h.role, h.path) for h in by.bound_by]), rules.NOT_INDEPENDENT)

@@ -1,4 +1,4 @@
-"""Audits for everybody (scope, term, report) and, on the same page, for whoever audits or is heard."""
+"""Views for audits: the public pages, and the forms for auditors and audited staff."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ from micro_projects.web.preview import publish
 @bp.get("/audits")
 @allow("audits.read")
 def audits() -> Any:
-    """Every audit with its scope, its term, its report: public."""
+    """Show the public list of audits."""
     rows = queries.listed("", paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, lambda row: row.audit.id)
     return render_template(
@@ -55,16 +55,18 @@ def audits() -> Any:
 @bp.get("/audits/new")
 @allow("audit.open")
 def new() -> Any:
-    """The form of scope and term."""
+    """Show the form for opening an audit."""
     return _new(_open_form())
 
 
 def _open_form() -> forms.Open:
+    """Build the form for opening an audit, offering the areas that the current user audits."""
     below = queries.places_below(desk_reading.audited(get_actor()))
     return forms.Open(places=list(places.choices(below, get_place_name).items()))
 
 
 def _new(form: forms.Open, refused: Refused | None = None, status: int = 200) -> Any:
+    """Return the new-audit page with any error, and the HTTP status."""
     return render_template(
         "supervision/audits/new.html", form=form, extra=format_refusal_lines(refused)
     ), status
@@ -73,7 +75,7 @@ def _new(form: forms.Open, refused: Refused | None = None, status: int = 200) ->
 @bp.post("/audits/new")
 @allow("audit.open")
 def open_audit() -> Any:
-    """Open it."""
+    """Open an audit from the submitted form, after previewing what will be published."""
     form = _open_form()
     return handle_form(
         form,
@@ -96,7 +98,7 @@ def open_audit() -> Any:
 @bp.get("/audits/<code>")
 @allow("audits.read")
 def audit(code: str) -> Any:
-    """One audit."""
+    """Show an audit's page."""
     return _page(queries.audit(code))
 
 
@@ -106,7 +108,7 @@ OWN_FORMS = {
     "reported": (),
     "ended": (),
 }
-"""Which forms the auditor has on the page, by state."""
+"""The forms offered to the auditor in each audit state."""
 KINDS = {
     "sample": forms.Sample,
     "hear": forms.Hear,
@@ -120,6 +122,10 @@ KINDS = {
 
 
 def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, status: int = 200) -> Any:
+    """Return an audit's page with the forms the current user may use, and the HTTP status.
+
+    `form` and `refused` redisplay a failed submission.
+    """
     who = get_actor_or_none()
     audits_it = queries.audits(who, one)
     heard = one.state == "hearing" and who is not None and queries.heard_as(who, one) is not None
@@ -171,21 +177,23 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
 
 
 def _name(form: Any) -> str:
-    """Whose refusal it is: the form's name, else the page's."""
+    """Return the form's key in `KINDS`, or ``page``, to decide where its error is displayed."""
     return next((name for name, kind in KINDS.items() if type(form) is kind), "page")
 
 
 def _offers(one: Audit) -> list[tuple[str, int, int]]:
-    """Each kind with how many there are and how many to draw."""
+    """Return (kind, population size, suggested sample size) for each non-empty population in the audit's scope."""
     counted = population_queries.counts(one.path, *actions.period(one))
     return [(what, n, rules.offered_size(n)) for what, n in counted if n]
 
 
 def _blank(name: str, one: Audit) -> Any:
+    """Build the unsubmitted audit form `name`, prefilled with the draft report."""
     return KINDS[name](formdata=None, data={"report": one.draft, "draft": one.draft})
 
 
 def _looks(one: Audit, form: Any, audits_it: bool) -> dict[str, Any]:
+    """Return the follow-up forms by name for an auditor, reusing the submitted `form`; empty for anyone else."""
     if not audits_it:
         return {}
     return {
@@ -194,7 +202,7 @@ def _looks(one: Audit, form: Any, audits_it: bool) -> dict[str, Any]:
 
 
 def _done(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> Any:
-    """Do one act on the audit and go back to its page; what it would publish is shown first."""
+    """Process a form by running `work` on the audit, previewing anything it publishes, then redirect to the audit."""
     one = queries.audit(code)
     return handle_form(
         form,
@@ -206,9 +214,10 @@ def _done(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> Any:
 
 
 def _of_draft(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> Any:
-    """The same for what is about the draft: the one that the page showed."""
+    """Process an audit form like `_done`, but reject it if the draft report changed after the page was shown."""
 
     def do(one: Audit, at: datetime) -> None:
+        """Run `work` if the draft report is unchanged."""
         require_unchanged(one.draft or "")
         work(one, at)
 
@@ -218,7 +227,7 @@ def _of_draft(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> A
 @bp.post("/audits/<code>/extend")
 @allow("audit.extend")
 def extend(code: str) -> Any:
-    """More time."""
+    """Process the form that extends an audit's term."""
     form = forms.Extend()
     return _done(code, form, lambda one, at: actions.extend(get_actor(), one, form.ends.data, at))
 
@@ -226,7 +235,7 @@ def extend(code: str) -> Any:
 @bp.post("/audits/<code>/samples")
 @allow("audit.sample")
 def draw(code: str) -> Any:
-    """Draw a sample. It is not shown first: nobody may see what would be drawn and then stop."""
+    """Draw a random sample for an audit. There is no preview, so nobody can see a sample and then abandon it."""
     form, one = forms.Sample(), queries.audit(code)
     return handle_form(
         form,
@@ -242,7 +251,7 @@ def draw(code: str) -> Any:
 @bp.post("/audits/<code>/hear")
 @allow("audit.hear")
 def hear(code: str) -> Any:
-    """Send the draft to be heard."""
+    """Process the form that sends the draft report for comment."""
     form = forms.Hear()
     return _done(code, form, lambda one, at: actions.hear(get_actor(), one, form.draft.data, at))
 
@@ -250,14 +259,14 @@ def hear(code: str) -> Any:
 @bp.post("/audits/<code>/resume")
 @allow("audit.resume")
 def resume(code: str) -> Any:
-    """Take the draft back."""
+    """Withdraw the audit's draft report and reopen the audit."""
     return _of_draft(code, None, lambda one, at: actions.resume(get_actor(), one, at))
 
 
 @bp.post("/audits/<code>/respond")
 @allow("audit.respond")
 def respond(code: str) -> Any:
-    """Answer to the draft."""
+    """Process an audited staff member's response to the draft report."""
     form = forms.Respond()
     return _of_draft(code, form, lambda one, at: actions.respond(get_actor(), one, form.text.data, at))
 
@@ -265,7 +274,7 @@ def respond(code: str) -> Any:
 @bp.post("/audits/<code>/report")
 @allow("audit.report")
 def report(code: str) -> Any:
-    """Disclose the report."""
+    """Process the form that publishes the audit report."""
     form = forms.Report()
     return _of_draft(code, form, lambda one, at: actions.report(get_actor(), one, form.report.data, at))
 
@@ -273,7 +282,7 @@ def report(code: str) -> Any:
 @bp.post("/audits/<code>/end")
 @allow("audit.end")
 def end(code: str) -> Any:
-    """Give it up."""
+    """Process the form that ends an audit without a report."""
     form = forms.End()
     return _done(code, form, lambda one, at: actions.end(get_actor(), one, form.reason.data, at))
 
@@ -281,10 +290,11 @@ def end(code: str) -> Any:
 @bp.post("/audits/<code>/follow-ups/<finding>")
 @allow("audit.set_follow_up")
 def set_follow_up(code: str, finding: str) -> Any:
-    """Say when to look again."""
+    """Process the form that schedules a follow-up check of a closed finding."""
     form = forms.SetFollowUp()
 
     def work(one: Audit, at: datetime) -> None:
+        """Schedule the follow-up check for the submitted date."""
         follow_up_actions.set_follow_up(
             get_actor(), one, queries.finding_of(one.id, finding), form.due.data, at
         )
@@ -295,10 +305,11 @@ def set_follow_up(code: str, finding: str) -> Any:
 @bp.post("/audits/<code>/looks/<int:look>")
 @allow("audit.follow_up")
 def look(code: str, look: int) -> Any:
-    """Write down the further look."""
+    """Process the form that records the result of a follow-up check."""
     form = forms.Look()
 
     def work(one: Audit, at: datetime) -> None:
+        """Record the submitted result. Raises `Refused` (404) if the follow-up is not this audit's."""
         row = next((f for f in queries.follow_ups(one.id) if f.id == look), None)
         follow_up_actions.follow_up(
             get_actor(), one, require_found(row, rules.NO_FINDING), form.outcome.data, form.text.data, at

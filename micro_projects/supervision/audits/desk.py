@@ -1,4 +1,4 @@
-"""What waits for whoever audits, and for whoever is heard."""
+"""Task-list items for auditors and audited staff."""
 
 from __future__ import annotations
 
@@ -29,7 +29,9 @@ HEARD_ARE = rules.HEARD_ARE
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """One statement for those who may be audited, two for those who audit."""
+    """Return the actor's audit tasks: running audits and due follow-ups for auditors, draft reports to answer for
+    audited staff.
+    """
     items = [DeskItem(LOOK, "audits.desk", {})] if "auditor" in actor.roles else []
     audits_in = actor.paths("auditor")
     if not actor.paths("auditor", *HEARD_ARE):
@@ -54,6 +56,9 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 @built_once
 def _to_look_again(below: Sequence[str], today: date, *, handled: tuple[str, ...]) -> Select[str, int]:
+    """Build the query for (audit code, number of due follow-ups) under `below`, excluding areas that overlap
+    `handled`.
+    """
     return (
         select(SubjectRow.code, func.count())
         .join(FollowUp, FollowUp.audit_id == SubjectRow.id)
@@ -67,7 +72,9 @@ def _to_look_again(below: Sequence[str], today: date, *, handled: tuple[str, ...
 
 @built_once
 def _running(actor: Actor, now: datetime) -> Select[Audit, int, bool]:
-    """With how many answered the draft, and whether one is asked to: until one has, or the time is over."""
+    """Build the query for the actor's running audits, each with its number of responses and whether the actor still
+    owes one.
+    """
     answers = select(func.count()).where(
         AuditResponse.audit_id == Audit.id, AuditResponse.at >= Audit.state_since
     )

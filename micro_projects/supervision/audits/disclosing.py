@@ -1,4 +1,4 @@
-"""What the public learns of an audit: scope and term at once, each sample's size and digest, the report."""
+"""Public log entries for audits: scope and term, each sample's size and digest, and the report."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ RELAPSED = N_("审计%(code)s对发现事项%(finding)s做了后续检查：问�
 
 
 def opened(audit: Audit, place: Place, now: datetime) -> None:
-    """Scope and term."""
+    """Publish a new audit's scope, term, questions and sampling commitment."""
     words = build_message(
         OPENED,
         code=audit.code,
@@ -50,17 +50,18 @@ def opened(audit: Audit, place: Place, now: datetime) -> None:
 
 
 def _commitment(audit: Audit) -> str | None:
+    """Return the SHA-256 hex digest of the audit's sampling secret, or None if it has none."""
     return sha256(audit.secret).hexdigest() if audit.secret else None
 
 
 def extended(audit: Audit, now: datetime) -> None:
-    """A longer term."""
+    """Publish an audit's new end date."""
     words = build_message(EXTENDED, code=audit.code, ends=audit.ends_at)
     _disclose(audit, "audit.extended", words, now, {"ends_at": audit.ends_at.isoformat()})
 
 
 def sampled(audit: Audit, sample: AuditSample, now: datetime) -> None:
-    """How much was drawn of how many, and what binds it."""
+    """Publish a sample's size, population size and digest, but not the items drawn."""
     words = build_message(
         SAMPLED, code=audit.code, number=sample.number, population=sample.population, size=sample.size
     )
@@ -76,10 +77,11 @@ def sampled(audit: Audit, sample: AuditSample, now: datetime) -> None:
 
 
 def reported(audit: Audit, said: Sequence[queries.Said], now: datetime) -> None:
-    """The report in full, with what it rests on."""
+    """Publish the audit report with its findings, samples, sampling secret and the responses `said`."""
     found = queries.findings(audit.id)
     outcomes = queries.outcomes(queries.papers(audit.id))
-    # what was drawn twice is one thing; a project and its contracts share a page, a project and its proposal a code
+    # Count an item drawn twice once. URL and code are both needed: a project shares its URL with its
+    # contracts and its code with its proposal.
     known = {(i.sample, i.rank): (i.url, i.code) for i in queries.items(audit.id)}
     seen = {known[key] for key in outcomes}
     exceptions = {known[key] for key, outcome in outcomes.items() if outcome == "exception"}
@@ -105,7 +107,7 @@ def reported(audit: Audit, said: Sequence[queries.Said], now: datetime) -> None:
 
 
 def _samples(audit: Audit, outcomes: dict[tuple[int, int], str]) -> list[Any]:
-    """Everything it takes to draw each sample again, and what was seen of each item."""
+    """Return, for each sample, the data needed to reproduce the draw and each drawn item's outcome."""
     items = queries.items(audit.id)
     return [
         {
@@ -128,14 +130,14 @@ def _samples(audit: Audit, outcomes: dict[tuple[int, int], str]) -> list[Any]:
 
 
 def ended(audit: Audit, reason: str, now: datetime) -> None:
-    """Given up, and how often masks were lifted all the same."""
+    """Publish that an audit ended without a report, with the reason and the unmasking count."""
     unmasked = queries.unmaskings(audit.id)
     words = build_message(ENDED, code=audit.code, title=audit.title, unmasked=unmasked)
     _disclose(audit, "audit.ended", words, now, {"unmasked": unmasked}, {"reason": reason})
 
 
 def followed_up(audit: Audit, finding: Finding, outcome: str, text: str, now: datetime) -> None:
-    """What the further look saw."""
+    """Publish the result of a follow-up check on a finding."""
     words = build_message(KEPT if outcome == "kept" else RELAPSED, code=audit.code, finding=finding.code)
     facts = {"finding": finding.code, "outcome": outcome}
     _disclose(audit, "audit.followed_up", words, now, facts, {"words": text})
@@ -149,12 +151,13 @@ def _disclose(
     facts: dict[str, Any],
     texts: dict[str, str] | None = None,
 ) -> None:
+    """Append a public log entry about the audit, attaching each of `texts` as a separate part."""
     disclose_about(
         audit,
         kind,
         words,
         at=now,
         facts={"audit": audit.code, **facts},
-        # what people wrote is a part of its own, so that a name in it can be withheld
+        # Free text goes in separate parts so that names in it can be redacted.
         attachments={name: ("text/plain", text.encode()) for name, text in (texts or {}).items()},
     )

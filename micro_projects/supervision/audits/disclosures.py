@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of public log entry that audits write."""
 
 from __future__ import annotations
 
@@ -32,4 +32,4 @@ CODES = {
     "audit.outcome": OUTCOMES | KEPT,
     "audit.what": {what: of.name for what, of in POPULATIONS.items()},
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Labels for the codes in these entries' facts, by fact key (`kernel.disclosure.Codes`)."""

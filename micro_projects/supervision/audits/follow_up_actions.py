@@ -1,4 +1,4 @@
-"""After a finding was closed: when it is looked at once more, and what was seen then."""
+"""Commands for follow-up checks on closed audit findings."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def belongs(finding: Finding, by: Actor, now: datetime) -> None:
-    """What an auditor raises belongs to the audit that runs there, if one does."""
+    """Link a finding raised by an auditor to the running audit that covers its area, if there is one."""
     if finding.raised_as != "auditor":
         return
     audit = queries.covering(by, finding.path, now)
@@ -28,7 +28,10 @@ def belongs(finding: Finding, by: Actor, now: datetime) -> None:
 
 
 def set_follow_up(by: Actor, audit: Audit, finding: Finding, due: date, now: datetime) -> FollowUp:
-    """Say when a closed finding is looked at once more."""
+    """Schedule and return a follow-up check of a closed finding.
+
+    Raises `Refused` if the date is not in the future or one is pending.
+    """
     permit(by, "audit.set_follow_up", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(finding.state == "closed", rules.OPEN_ITEM)
@@ -54,7 +57,10 @@ def set_follow_up(by: Actor, audit: Audit, finding: Finding, due: date, now: dat
 
 
 def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, now: datetime) -> None:
-    """The further look: whether what was promised holds; disclosed."""
+    """Record and publish whether the fix still holds (`kept`) or not (`relapsed`).
+
+    Raises `Refused` if the check is not due or already done.
+    """
     permit(by, "audit.follow_up", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(look.done_at is None, rules.FOLLOWED)
@@ -68,7 +74,7 @@ def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, 
 
 
 def remind_look(by: Actor, look: FollowUp, now: datetime) -> None:
-    """A further look is due."""
+    """Notify the auditors that a follow-up check is due."""
     audit = db.session.get_one(Audit, look.audit_id)
     permit(by, "audit.remind", audit.place_id, audit.path)
     look.reminded_at = now

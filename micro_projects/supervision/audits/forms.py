@@ -1,4 +1,4 @@
-"""Forms of audits: shape only."""
+"""Forms for audits. Business rules are checked by the commands."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.web.forms import (
 
 
 class Open(Form):
-    """Scope and term, public before anything is looked at."""
+    """The form for opening an audit with its public scope and term."""
 
     place = SelectField(_l("审计对象"), [require_choice()], choices=[])
     title = StringField(_l("审计名称"), [required(), at_most(80)])
@@ -49,13 +49,13 @@ class Open(Form):
 
 
 class Extend(Form):
-    """A longer term."""
+    """The form for extending an audit."""
 
     ends = DateField(_l("延长到哪天"), [required(_l("请填写日期。"))])
 
 
 class Sample(Form):
-    """What is drawn from, and how much."""
+    """The form for choosing a sample's population and size."""
 
     what = RadioField(
         _l("抽样类别"),
@@ -70,7 +70,7 @@ class Sample(Form):
 
 
 class Paper(Form):
-    """A working paper at large."""
+    """The form for a general working paper."""
 
     title = StringField(_l("标题"), [required(), at_most(120)])
     text = TextAreaField(_l("检查内容和发现"), [required(), at_most(10_000)], description=_l("底稿不公开。"))
@@ -78,7 +78,7 @@ class Paper(Form):
 
 
 class ItemPaper(Paper):
-    """A working paper about a drawn item."""
+    """The form for a working paper about a sampled item."""
 
     outcome = RadioField(
         _l("结论"),
@@ -88,7 +88,7 @@ class ItemPaper(Paper):
 
 
 class Hear(Form):
-    """The draft report."""
+    """The form for sending the draft report for comment."""
 
     draft = TextAreaField(
         _l("报告草稿"),
@@ -98,7 +98,7 @@ class Hear(Form):
 
 
 class Respond(Form):
-    """What those audited say to it."""
+    """The form for responding to the draft report."""
 
     text = TextAreaField(
         _l("书面意见"),
@@ -108,7 +108,7 @@ class Respond(Form):
 
 
 class Report(Form):
-    """The report."""
+    """The form for publishing the final report."""
 
     report = TextAreaField(
         _l("审计报告"),
@@ -118,7 +118,7 @@ class Report(Form):
 
 
 class End(Form):
-    """Why an audit ends without a report."""
+    """The form for ending an audit without a report."""
 
     reason = TextAreaField(
         _l("终止原因"), [required(), at_most(1000), reject_personal_numbers], description=_l("会公开。")
@@ -126,13 +126,13 @@ class End(Form):
 
 
 class SetFollowUp(Form):
-    """When to look again."""
+    """The form for scheduling a follow-up check."""
 
     due = DateField(_l("后续检查日期"), [required(_l("请填写日期。"))])
 
 
 class Look(Form):
-    """What the further look saw."""
+    """The form for a follow-up check's result."""
 
     outcome = RadioField(
         _l("后续检查的结果"),
@@ -145,12 +145,12 @@ class Look(Form):
 
 
 class Filter(Form):
-    """The journal's filter: by address, nothing is written."""
+    """The audit-trail filter, submitted by GET."""
 
     OPEN_ENDED = ("since", "until")
 
     class Meta(Form.Meta):
-        """Read only."""
+        """No CSRF token is needed for a read-only form."""
 
         csrf = False
 
@@ -168,7 +168,7 @@ class Filter(Form):
 
 
 class Unmask(Form):
-    """Why a mask is lifted."""
+    """The form for the reason for an unmasking."""
 
     reason = StringField(
         _l("查看理由"),

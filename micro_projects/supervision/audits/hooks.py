@@ -1,4 +1,4 @@
-"""What audits answer and hear."""
+"""Hook implementations for audits."""
 
 from __future__ import annotations
 
@@ -25,19 +25,23 @@ from micro_projects.web import hookspecs as web_hooks
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
-    """Audits as others speak of them."""
+    """Return the title and URL of each audit, by id."""
     rows = db.session.scalars(select(Audit).where(Audit.id.in_(ids)))
     return {a.id: Described(_("审计%(code)s", code=a.code), f"/audits/{a.code}") for a in rows}
 
 
 def covers(by: Actor, path: str, now: datetime) -> bool:
-    """Whether somebody audits a place that they do not handle, within an audit's term: they see what is not public."""
+    """Return whether the actor is an independent auditor with a running audit covering the area, and so may see
+    non-public content.
+    """
     apart = rules.independent(path, [(h.role, h.path) for h in by.bound_by])
     return apart and queries.covering(by, path, now) is not None
 
 
 def begins_at(who: Actor) -> str:
-    """Whoever does nothing but audit begins at the red flags, not at a list of what to do."""
+    """Return the red-flag dashboard's URL as the start page of a user who is only an auditor; otherwise an empty
+    string.
+    """
     return url_for("audits.desk") if who.roles == {"auditor"} else ""
 
 

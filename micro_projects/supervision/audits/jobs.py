@@ -1,4 +1,4 @@
-"""What the clock reminds of: a hearing that is over, once lost days are made up; a further look that is due."""
+"""Scheduled reminders for ended hearing periods and due follow-up checks."""
 
 from __future__ import annotations
 
@@ -15,27 +15,27 @@ from micro_projects.web.formatting import ZONE
 
 
 def heard(now: datetime) -> Iterator[Due]:
-    """Hearings whose time is over."""
+    """Yield a due job for each audit whose hearing period has ended without a reminder."""
     for audit in queries.heard_out(now):
         assert audit.hear_until is not None
         yield Due(f"{audit.id}:{audit.hear_until.isoformat()}", audit.hear_until)
 
 
 def remind_heard(due: Due, now: datetime) -> None:
-    """Tell whoever audits."""
+    """Notify the auditors that the due audit's hearing is over, or extend it after an outage."""
     audit = db.session.get_one(Audit, int(due.key.split(":")[0]))
     require_due(audit.state == "hearing" and audit.hear_until == due.due_at)
     actions.remind_heard(CLOCK_ACTOR, audit, now)
 
 
 def looks(now: datetime) -> Iterator[Due]:
-    """Further looks whose day has come."""
+    """Yield a due job for each follow-up check that is due and has had no reminder."""
     for look in queries.looks_due(now.astimezone(ZONE).date()):
         yield Due(str(look.id), midnight(look.due_on, ZONE))
 
 
 def remind_look(due: Due, now: datetime) -> None:
-    """Tell whoever audits."""
+    """Remind the auditors of the due follow-up check."""
     follow_up_actions.remind_look(CLOCK_ACTOR, db.session.get_one(FollowUp, int(due.key)), now)
 
 

@@ -1,4 +1,4 @@
-"""The transition table of an audit. Nobody else names its states."""
+"""The audit state machine and its state labels."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ AUDIT = Machine(
     (
         step("open", "hear", "hearing", "auditor", "audit"),
         step("hearing", "resume", "open", "auditor", "audit"),
-        # whoever is audited is heard before anything is said in public
+        # The audited staff are always heard before a report is published.
         step("hearing", "report", "reported", "auditor", "audit"),
         step("open", "end", "ended", "auditor", "audit"),
     ),

@@ -1,4 +1,4 @@
-"""An audit with its scope and term, its samples, working papers, hearing and follow-ups."""
+"""Database models for audits, samples, working papers, responses and follow-ups."""
 
 from datetime import date, datetime
 
@@ -14,7 +14,7 @@ from micro_projects.supervision.audits.machine import AUDIT
 
 
 class Audit(IsSubject, HasState, Base):
-    """One audit (审计): what of which period is looked at, and until when. Scope and term are public."""
+    """An audit (审计) of one area and period. Its scope and term are public."""
 
     __tablename__ = "audit"
     __table_args__ = (
@@ -29,28 +29,28 @@ class Audit(IsSubject, HasState, Base):
 
     title: Mapped[str]
     questions: Mapped[str]
-    """What the audit is to answer, in words."""
+    """The questions that the audit is to answer."""
     since_on: Mapped[date]
     until_on: Mapped[date]
-    """The days whose events are looked at, both included."""
+    """The last day of the audited period, inclusive."""
     ends_at: Mapped[datetime]
-    """The term: until then whoever audits may look behind masks. Never shortened."""
+    """The end of the term in which auditors may unmask. It can only be extended."""
     opened_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     opened_at: Mapped[datetime]
     secret: Mapped[bytes | None]
-    """What samples are drawn with: known to nobody until the report; its hash is public from the beginning."""
+    """The sampling secret, revealed with the report. Its hash is published at the start."""
     draft: Mapped[str | None]
-    """The report as it was sent to be heard; not public."""
+    """The non-public draft report sent for comment."""
     hear_until: Mapped[datetime | None]
     reminded_at: Mapped[datetime | None]
-    """When the auditor was told that the hearing is over."""
+    """When the auditors were notified that the hearing is over."""
     report: Mapped[str | None]
-    """As disclosed."""
+    """The published report."""
     reported_at: Mapped[datetime | None]
 
 
 class AuditResponse(Base):
-    """What somebody audited answers to the draft; disclosed in full with the report, if it was the last draft."""
+    """An audited staff member's response to a draft. Responses to the final draft are published with the report."""
 
     __tablename__ = "audit_response"
 
@@ -62,14 +62,17 @@ class AuditResponse(Base):
 
 
 class AuditSample(Base):
-    """A random sample anyone can draw again once the report is out. Its size and digest are public at once."""
+    """A random sample that anyone can reproduce once the report is published.
+
+    Its size and digest are public immediately.
+    """
 
     __tablename__ = "audit_sample"
     __table_args__ = (CheckConstraint("size > 0 AND size <= population", name="size"),)
 
     audit_id: Mapped[int] = mapped_column(ForeignKey("audit.id"), primary_key=True)
     number: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
-    """From 1; it goes into the seed, so that two samples differ."""
+    """Counts from 1 and is part of the seed, so that samples differ."""
     what: Mapped[str]
     """A key of `population_queries.POPULATIONS`."""
     population: Mapped[int]
@@ -79,7 +82,7 @@ class AuditSample(Base):
     log_size: Mapped[int]
     seed: Mapped[bytes]
     salt: Mapped[bytes]
-    """Keeps the digest from telling those audited what was drawn."""
+    """Prevents audited staff from deducing the drawn items from the digest."""
     digest: Mapped[bytes]
     codes: Mapped[str]
     """Canonical JSON: the whole population's codes, sorted."""
@@ -88,7 +91,7 @@ class AuditSample(Base):
 
 
 class AuditItem(Base):
-    """One thing drawn, in the order drawn, from 1."""
+    """A sampled item; `rank` is its position in the draw, from 1."""
 
     __tablename__ = "audit_item"
     __table_args__ = (
@@ -105,7 +108,7 @@ class AuditItem(Base):
 
 
 class AuditPaper(Base):
-    """A working paper (审计底稿): what was looked at, what was seen. Never changed; a later one may replace it."""
+    """An immutable working paper (审计底稿). A later one may replace it."""
 
     __tablename__ = "audit_paper"
     __table_args__ = (
@@ -125,7 +128,7 @@ class AuditPaper(Base):
     sample: Mapped[int | None]
     rank: Mapped[int | None]
     outcome: Mapped[str | None]
-    """Of a drawn item: clean, exception, or not to be seen (no evidence there)."""
+    """For a sampled item: ``clean``, ``exception`` or ``unseen`` (no evidence available)."""
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     replaces: Mapped[int | None]
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
@@ -133,7 +136,7 @@ class AuditPaper(Base):
 
 
 class AuditFinding(Base):
-    """A finding an auditor raised while the audit ran belongs to it."""
+    """Links a finding to the audit during which an auditor raised it."""
 
     __tablename__ = "audit_finding"
 
@@ -142,7 +145,7 @@ class AuditFinding(Base):
 
 
 class FollowUp(Base):
-    """When a closed finding is looked at once more (后续检查), and what was seen then."""
+    """A follow-up check (后续检查) of a closed finding: its date and result."""
 
     __tablename__ = "audit_follow_up"
     __table_args__ = (
@@ -170,7 +173,7 @@ for table in ("audit", "audit_follow_up"):
     never_deleted(table)
 for table in ("audit_response", "audit_sample", "audit_item", "audit_paper", "audit_finding"):
     append_only(table)
-# What an audit looks at is said before it looks; its term is only ever made longer.
+# An audit's scope is fixed at opening, and its term can only be extended.
 add_check_trigger(
     "audit_fixed",
     "audit",
@@ -182,7 +185,7 @@ add_check_trigger(
         "OR (OLD.secret IS NOT NULL AND (NEW.secret IS NULL OR NEW.secret <> OLD.secret))"
     ),
 )
-# Nobody looks behind a mask outside the term of an audit of that very place.
+# Unmasking requires a running audit that covers the area.
 add_check_trigger(
     "unmasking_in_term",
     "unmasking",
@@ -199,7 +202,7 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if="OLD.done_at IS NOT NULL OR NEW.finding_id <> OLD.finding_id OR NEW.due_on <> OLD.due_on",
 )
-# A sample is drawn, and a paper written, only while the audit runs.
+# Samples and papers can be added only while the audit is open.
 for _table in ("audit_sample", "audit_paper"):
     add_check_trigger(
         f"{_table}_open",

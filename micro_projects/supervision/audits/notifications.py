@@ -1,4 +1,4 @@
-"""What an audit writes: to those audited, to those who audit."""
+"""Notifications to audited staff and auditors."""
 
 from __future__ import annotations
 
@@ -26,18 +26,18 @@ LOOK = N_("审计%(code)s有一条发现事项到了后续检查的日期。")
 
 
 def to_audited(audit: Audit, msgid: str, now: datetime, *, by: Actor, **facts: Any) -> None:
-    """To the officers and workers of the place, and of those above and below it."""
+    """Notify the staff of the audited area and of the areas above and below it, except `by`."""
     people = queries.audited(audit, now.astimezone(ZONE).date()) - {by.person_id}
     send_notification(people, build_message(msgid, code=audit.code, **facts), url(audit), now)
 
 
 def to_auditors(audit: Audit, msgid: str, now: datetime) -> None:
-    """To whoever audits there now and does not handle the place: nobody else can take the next step."""
+    """Notify the area's current auditors who are independent of it."""
     auditors = {h.person_id for h in holders(audit.path, now, ("auditor",))}
     people = {one for one in auditors if queries.audits(actor(one, now), audit)}
     send_notification(people, build_message(msgid, code=audit.code), url(audit), now)
 
 
 def url(audit: Audit) -> str:
-    """Its page."""
+    """Return the path of the audit's page."""
     return f"/audits/{audit.code}"

@@ -1,4 +1,4 @@
-"""Working papers: for whoever audits, and nobody else."""
+"""Views for working papers, which only auditors can see."""
 
 from __future__ import annotations
 
@@ -22,20 +22,26 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/audits/<code>/papers/new")
 @allow("audit.write_paper")
 def paper(code: str) -> Any:
-    """The form of a working paper; `?sample=&rank=` says about which drawn item."""
+    """Show the working paper form; ``?sample=&rank=`` selects a sampled item."""
     return _paper(queries.audit(code), _paper_form())
 
 
 def _item() -> tuple[int, int] | None:
+    """Return the (sample, rank) from the query string, or None."""
     sample, rank = (parse_integer(request.args.get(name, "")) for name in ("sample", "rank"))
     return (sample, rank) if sample is not None and rank is not None else None
 
 
 def _paper_form() -> forms.Paper:
+    """Build the working paper form, with an outcome field if a sampled item is selected."""
     return forms.ItemPaper() if _item() else forms.Paper()
 
 
 def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None) -> str:
+    """Render the working paper form with the item's earlier papers.
+
+    Raises `Refused` (404) for a non-auditor or an unknown item.
+    """
     require_found(one if queries.audits(get_actor(), one) else None, rules.NOT_IN_SCOPE)
     asked = _item()
     drawn = [i for i in queries.items(one.id, asked[0]) if i.rank == asked[1]] if asked else []
@@ -57,7 +63,7 @@ def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None) -> str
 @bp.post("/audits/<code>/papers/new")
 @allow("audit.write_paper")
 def write_paper(code: str) -> Any:
-    """Write one."""
+    """Save a submitted working paper and redirect to the audit."""
     form = _paper_form()
     one = queries.audit(code)
     return handle_form(
@@ -81,7 +87,7 @@ def write_paper(code: str) -> Any:
 @bp.get("/audits/<code>/papers")
 @allow("audit.read")
 def papers(code: str) -> Any:
-    """All working papers in order, for printing: not public."""
+    """Show all of an audit's working papers to an auditor, for printing."""
     one = queries.audit(code)
     require_found(one if queries.audits(get_actor(), one) else None, rules.NOT_IN_SCOPE)
     written = queries.papers(one.id)

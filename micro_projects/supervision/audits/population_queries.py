@@ -1,4 +1,4 @@
-"""What samples are drawn from: every thing of one kind in an audit's scope, by code, with its page."""
+"""The populations from which audit samples are drawn."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from micro_projects.voting.rounds.models import Round
 
 @dataclass(frozen=True, slots=True)
 class Thing:
-    """One that may be drawn."""
+    """An item that can be sampled."""
 
     code: str
     title: str
@@ -34,7 +34,9 @@ class Thing:
 
 @dataclass(frozen=True, slots=True)
 class Population:
-    """`query` gives rows; `when` dates them, `where` places them; `thing` makes one of a row."""
+    """A sampling population: `query` selects rows, `when` and `where` are its date and path columns, and `thing`
+    converts a row.
+    """
 
     name: str
     query: Any
@@ -44,6 +46,7 @@ class Population:
 
 
 def _of_subject(model: Any) -> Any:
+    """Build a query for (subject code, `model` row)."""
     return select(SubjectRow.code, model).join(SubjectRow, SubjectRow.id == model.id)
 
 
@@ -111,11 +114,11 @@ POPULATIONS: Mapping[str, Population] = {
         ),
     ),
 }
-"""Kind → what is drawn from."""
+"""Sampling populations, by kind."""
 
 
 def counts(path: str, since: datetime, until: datetime) -> list[tuple[str, int]]:
-    """How many there are of each kind: one statement."""
+    """Return (kind, size) of each population in an area and period."""
     each = [
         select(literal(what), func.count()).select_from(_within(of, path, since, until).subquery())
         for what, of in POPULATIONS.items()
@@ -125,16 +128,17 @@ def counts(path: str, since: datetime, until: datetime) -> list[tuple[str, int]]
 
 
 def _within(of: Population, path: str, since: datetime, until: datetime) -> Any:
+    """Return the population's query restricted to an area and the period [`since`, `until`)."""
     return of.query.where(of.where.startswith(path, autoescape=True), of.when >= since, of.when < until)
 
 
 def things(what: str, path: str, since: datetime, until: datetime) -> list[Thing]:
-    """All of one kind in a place and a period, by code: one statement."""
+    """Return all items of population `what` in an area and period, sorted by unique code."""
     of = POPULATIONS[what]
     rows = db.session.execute(_within(of, path, since, until))
     found, seen = [], Counter[str]()
     for thing in map(of.thing, rows):
-        seen[thing.code] += 1  # two contracts of a project may have been given one number
+        seen[thing.code] += 1  # two contracts of a project may share a number
         again = seen[thing.code]
         found.append(thing if again == 1 else replace(thing, code=f"{thing.code}#{again}"))
     return sorted(found, key=lambda thing: thing.code)

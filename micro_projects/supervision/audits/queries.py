@@ -1,4 +1,4 @@
-"""Reading audits: who runs which, what was drawn, what was written, what is still to be looked at."""
+"""Queries for audits and their samples, papers, responses and follow-ups."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ RUNNING = ("open", "hearing")
 
 
 def audit(code: str) -> Audit:
-    """The audit of that code; refused (404) when there is none."""
+    """Return the audit with this code. Raises `Refused` (404) if there is none."""
     query = select(Audit).join(SubjectRow, SubjectRow.id == Audit.id)
     return require_found(
         db.session.scalar(query.where(SubjectRow.kind == "audit", SubjectRow.code == code)), rules.NO_AUDIT
@@ -44,12 +44,12 @@ def audit(code: str) -> Audit:
 
 
 def place_of(audit: Audit) -> Place:
-    """The place audited."""
+    """Return the audited area."""
     return db.session.get_one(Place, audit.place_id)
 
 
 def next_number(place_id: int, year: int) -> int:
-    """The how-many-eth audit of a place in a year the next one is."""
+    """Return the sequence number of the area's next audit in the year."""
     prefix = select(func.count()).select_from(SubjectRow)
     mine = prefix.where(
         SubjectRow.kind == "audit",
@@ -60,7 +60,7 @@ def next_number(place_id: int, year: int) -> int:
 
 
 def covering(by: Actor, path: str, now: datetime) -> Audit | None:
-    """The newest audit within its term that covers `path`, of an auditor there; None: there is none."""
+    """Return the newest running, unexpired audit that covers `path` and in whose area `by` is an auditor, or None."""
     query = (
         select(Audit)
         .join(SubjectRow, SubjectRow.id == Audit.id)
@@ -74,14 +74,14 @@ def covering(by: Actor, path: str, now: datetime) -> Audit | None:
 
 
 class Listed(NamedTuple):
-    """An audit with its place."""
+    """An audit with its area."""
 
     audit: Audit
     place: Place
 
 
 def listed(path: str, after: int, limit: int, *, running: bool = False) -> list[Listed]:
-    """Audits of a place and below it, newest first, before an id (0: from the newest)."""
+    """Return a page of audits in and below an area, newest first, with ids below `after` (0 for the start)."""
     query = (
         select(Audit, Place)
         .join(SubjectRow, SubjectRow.id == Audit.id)
@@ -97,37 +97,39 @@ def listed(path: str, after: int, limit: int, *, running: bool = False) -> list[
 
 
 def places_below(paths: Sequence[str]) -> Sequence[Place]:
-    """What an auditor may choose as scope: the places audited and all below, widest first; the many grids last."""
+    """Return the areas in and below `paths` as choices for an audit's scope, in hierarchy order with grids last."""
     query = select(Place).where(within(Place.path, paths))
     return db.session.scalars(query.order_by(Place.level == "grid", Place.path)).all()
 
 
 def audited(audit: Audit, today: date) -> set[int]:
-    """Who is heard: the officers and workers of the place, and of those above and below it."""
+    """Return the ids of the staff who are heard on the audit: those in its area and in the areas above and below."""
     there = select(Place.id).where(overlapping(Place.path, [audit.path]))
     query = select(RoleHolding.person_id).where(RoleHolding.place_id.in_(there), in_force(today))
     return set(db.session.scalars(query.where(RoleHolding.role.in_(rules.HEARD_ARE))))
 
 
 def heard_as(by: Actor, audit: Audit) -> Holding | None:
-    """The office in which somebody is audited: of the place, above it or below."""
+    """Return the role holding that makes the actor one of the audited staff, or None."""
     offices = (h for h in by.holdings if h.role in rules.HEARD_ARE)
     return next((h for h in offices if rules.overlap(audit.path, h.path)), None)
 
 
 def audits(by: Actor | None, audit: Audit) -> bool:
-    """Whether somebody audits its place and does not handle it: nobody else reads samples and papers."""
+    """Return whether the actor is an independent auditor of the audit's area, and so may read its samples and
+    papers.
+    """
     return independence.audits(by, audit.path)
 
 
 def samples(audit_id: int) -> Sequence[AuditSample]:
-    """What was drawn, in order."""
+    """Return an audit's samples in order."""
     query = select(AuditSample).where(AuditSample.audit_id == audit_id)
     return db.session.scalars(query.order_by(AuditSample.number)).all()
 
 
 def items(audit_id: int, number: int | None = None) -> Sequence[AuditItem]:
-    """What was drawn, in the order drawn; of one sample or of all."""
+    """Return an audit's sampled items in draw order, optionally for one sample `number`."""
     query = select(AuditItem).where(AuditItem.audit_id == audit_id)
     if number is not None:
         query = query.where(AuditItem.sample == number)
@@ -135,19 +137,22 @@ def items(audit_id: int, number: int | None = None) -> Sequence[AuditItem]:
 
 
 def attachment_only_for() -> ScalarSelect[int]:
-    """What is attached to a working paper is its writer's alone (call ``file_only_for``); others open it on record."""
+    """Return a subquery for the author of the working paper to which a `File` is attached.
+
+    Others can open it only by unmasking.
+    """
     attached = (AuditPaper.audit_id == File.subject_id, AuditPaper.file_id == File.id)
     return select(AuditPaper.by_id).where(*attached).scalar_subquery()
 
 
 def papers(audit_id: int) -> Sequence[AuditPaper]:
-    """Every working paper, also those replaced, in order."""
+    """Return an audit's working papers in order, including replaced ones."""
     query = select(AuditPaper).where(AuditPaper.audit_id == audit_id)
     return db.session.scalars(query.order_by(AuditPaper.number)).all()
 
 
 def outcomes(written: Sequence[AuditPaper]) -> dict[tuple[int, int], str]:
-    """What the papers in force say of each drawn item: (sample, rank) → outcome."""
+    """Return (sample, rank) -> outcome from the working papers that have not been replaced."""
     replaced = {paper.replaces for paper in written}
     return {
         (paper.sample, paper.rank): paper.outcome
@@ -160,14 +165,14 @@ def outcomes(written: Sequence[AuditPaper]) -> dict[tuple[int, int], str]:
 
 
 class Said(NamedTuple):
-    """A response to the draft, with who gave it."""
+    """A response to the draft report, with its author's public name."""
 
     response: AuditResponse
     by: str
 
 
 def responses(audit_id: int) -> list[Said]:
-    """What those audited answered to the last draft, in order."""
+    """Return the responses to the audit's latest draft, in order."""
     sent = select(func.max(JournalEntry.at)).where(
         JournalEntry.subject_id == audit_id, JournalEntry.act == "audit.hear"
     )
@@ -181,13 +186,13 @@ def responses(audit_id: int) -> list[Said]:
 
 
 def findings(audit_id: int) -> Sequence[Finding]:
-    """What was found, in order."""
+    """Return the findings raised during an audit, in order."""
     query = select(Finding).join(AuditFinding, AuditFinding.finding_id == Finding.id)
     return db.session.scalars(query.where(AuditFinding.audit_id == audit_id).order_by(Finding.id)).all()
 
 
 def finding_of(audit_id: int, code: str) -> Finding:
-    """One of them; refused (404) when it belongs to another audit."""
+    """Return an audit's finding by code. Raises `Refused` (404) if the audit has no such finding."""
     query = (
         select(Finding)
         .join(AuditFinding, AuditFinding.finding_id == Finding.id)
@@ -198,26 +203,26 @@ def finding_of(audit_id: int, code: str) -> Finding:
 
 
 def follow_ups(audit_id: int) -> Sequence[FollowUp]:
-    """Further looks, the earliest due first."""
+    """Return an audit's follow-up checks, earliest due first."""
     query = select(FollowUp).where(FollowUp.audit_id == audit_id)
     return db.session.scalars(query.order_by(FollowUp.due_on, FollowUp.id)).all()
 
 
 def unmaskings(audit_id: int) -> int:
-    """How often somebody looked behind a mask in an audit."""
+    """Return the number of unmaskings during an audit."""
     query = select(func.count()).select_from(Unmasking).where(Unmasking.audit_id == audit_id)
     return db.session.scalar(query) or 0
 
 
 def why_ended(audit: Audit) -> str:
-    """The reason as it stands in the log; empty when it is withheld."""
+    """Return the published reason for ending an audit; empty if there is none or it is redacted."""
     entry = next((one for one in log.entries_of(audit.ref) if one.kind == "audit.ended"), None)
     reason = next((one.body for one in log.parts(entry) if one.name == "reason"), None) if entry else None
     return reason.decode() if reason else ""
 
 
 def heard_out(now: datetime) -> Sequence[Audit]:
-    """Hearings whose time is over and whose auditor was not told yet."""
+    """Return the audits whose hearing period is over and whose auditors have not been reminded."""
     query = select(Audit).where(
         Audit.state == "hearing", Audit.hear_until <= now, Audit.reminded_at.is_(None)
     )
@@ -225,7 +230,7 @@ def heard_out(now: datetime) -> Sequence[Audit]:
 
 
 def looks_due(today: date) -> Sequence[FollowUp]:
-    """Further looks due and not yet reminded of."""
+    """Return the pending follow-up checks that are due and have had no reminder."""
     query = select(FollowUp).where(
         FollowUp.done_at.is_(None), FollowUp.reminded_at.is_(None), FollowUp.due_on <= today
     )

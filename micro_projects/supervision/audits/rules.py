@@ -1,4 +1,4 @@
-"""What an audit may do, how large a sample is worth drawing, what it then says: pure."""
+"""Pure audit rules: dates, sample statistics and business-rule errors."""
 
 from __future__ import annotations
 
@@ -15,15 +15,15 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import N_, Refusal
 
 LONGEST_TERM = timedelta(days=366)
-"""From the day it is opened; an audit that needs longer is extended, publicly."""
+"""The furthest ahead an audit's end may be set. A longer audit needs a public extension."""
 HEARING_DAYS = 10
-"""Working days in which whoever is audited may answer to the draft."""
+"""The working days that audited staff have to respond to the draft."""
 CONFIDENCE = 95
-"""Percent, of what a sample says."""
+"""The confidence level of sample statistics, in percent."""
 TOLERABLE = 5
-"""Percent of exceptions that an audit should notice: the size offered finds them with `CONFIDENCE`."""
+"""The exception rate, in percent, that the suggested sample size detects with `CONFIDENCE`."""
 HEARD_ARE = ("officer", "worker", "district")
-"""Whoever holds one of these in the place audited, above or below it, is heard on the draft."""
+"""The roles heard on a draft report, if held in, above or below the audited area."""
 OUTCOMES = {"clean": N_("没有问题"), "exception": N_("有例外"), "unseen": N_("无法核实")}
 KEPT = {"kept": N_("整改保持住了"), "relapsed": N_("问题又出现了")}
 
@@ -95,29 +95,31 @@ NO_PERSON = Refusal("no_person", N_("这一行没有可以查看的人员。"), 
 
 
 def scope_ok(since: date, until: date, today: date) -> bool:
-    """Whether the days looked at stand the right way round and lie in the past or today."""
+    """Return whether the audited period is in order and ends no later than today."""
     return since <= until <= today
 
 
 def term_ok(ends: date, today: date) -> bool:
-    """Whether an audit may run until the end of `ends`."""
+    """Return whether `ends` is after today and within `LONGEST_TERM`."""
     return today < ends <= today + LONGEST_TERM
 
 
 def of_several(path: str) -> bool:
-    """Whether a place lies above the communities: then nobody's answer ends the hearing for the others."""
+    """Return whether the area is above community level, where one response does not end the hearing for the others."""
     return path.count("/") < 3
 
 
 def heard(responses: int, hear_until: datetime | None, now: datetime) -> bool:
-    """Whether the report may follow: somebody audited has answered, or the time to answer is over."""
+    """Return whether the hearing is complete: there is a response, or the deadline has passed."""
     return responses > 0 or (hear_until is not None and now >= hear_until)
 
 
 def offered_size(population: int) -> int:
-    """The least sample that notices `TOLERABLE` percent of exceptions with `CONFIDENCE` (hypergeometric, exact)."""
+    """Return the smallest sample size that detects a `TOLERABLE` exception rate with `CONFIDENCE` (exact
+    hypergeometric).
+    """
     good = population - max(1, -(-population * TOLERABLE // 100))
-    chance, of = 1, 1  # that no exception was drawn so far
+    chance, of = 1, 1  # the probability of no exception so far, as a fraction
     for size in range(1, population):
         chance, of = chance * max(0, good - size + 1), of * (population - size + 1)
         if chance * 100 <= of * (100 - CONFIDENCE):
@@ -126,9 +128,9 @@ def offered_size(population: int) -> int:
 
 
 def most_exceptions(population: int, size: int, seen: int) -> int:
-    """The most exceptions the whole population may hold, with `CONFIDENCE`, when a sample showed `seen`.
+    """Return the upper `CONFIDENCE` bound on the population's exceptions, given `seen` in a sample of `size`.
 
-    Exact: the largest K for which seeing so few is not yet rarer than 1 − CONFIDENCE (hypergeometric).
+    It is the largest count for which seeing so few has a hypergeometric probability above 1 − CONFIDENCE.
     """
     ways = comb(population, size)
     low, high = seen, population - (size - seen)
@@ -143,14 +145,16 @@ def most_exceptions(population: int, size: int, seen: int) -> int:
 
 
 def drawn_with(secret: bytes | None, log_root: bytes) -> bytes:
-    """What stands in a sample's seed where a public lot has the log's root: SHA-256(secret ‖ log root).
+    """Return the seed input for an audit sample: SHA-256(secret ‖ log root), or the root alone for older audits.
 
-    Whoever draws does not know the secret, and cannot choose a sample by waiting; its hash was published when the
-    audit began. Samples of older audits were drawn with the root alone.
+    The auditor does not know the secret, so cannot pick a sample by timing the draw. Its hash was published at
+    opening.
     """
     return log_root if secret is None else sha256(secret + log_root).digest()
 
 
 def sample_digest(salt: bytes, population: bytes, seed: bytes, codes: Sequence[str]) -> bytes:
-    """SHA-256(salt ‖ population's hash ‖ seed ‖ canonical JSON of the codes drawn): published when it is drawn."""
+    """Return a sample's public commitment: SHA-256(salt ‖ population hash ‖ seed ‖ canonical JSON of the drawn
+    codes).
+    """
     return sha256(salt + population + seed + canonical.dump(list(codes))).digest()

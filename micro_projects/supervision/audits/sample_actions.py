@@ -1,4 +1,4 @@
-"""Within an audit: samples drawn at random, working papers written about what was drawn."""
+"""Commands for drawing audit samples and writing working papers."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ from micro_projects.web.access import permit
 
 
 def population(by: Actor, audit: Audit, what: str) -> list[Thing]:
-    """What a sample is drawn from: slow for a district, so better before the act."""
+    """Return the items of kind `what` in the audit's scope.
+
+    This is slow for a district, so call it before taking the write lock.
+    """
     permit(by, "audit.sample", audit.place_id, audit.path)
     return population_queries.things(what, audit.path, *period(audit))
 
@@ -28,10 +31,11 @@ def population(by: Actor, audit: Audit, what: str) -> list[Thing]:
 def sample(
     by: Actor, audit: Audit, what: str, size: int, now: datetime, ahead: list[Thing] | None = None
 ) -> AuditSample:
-    """Draw a sample as a public lot is drawn, with the audit's secret (`rules.drawn_with`) and the sample's number.
+    """Draw and return a reproducible random sample of `size` items of kind `what`. `ahead` is a preloaded
+    `population`.
 
-    Its size and a salted digest are disclosed at once, so that no sample can be left out or drawn again in
-    secret; what was drawn stays the auditor's until the report. `ahead`: the `population`, read just before.
+    Its size and salted digest are published at once, so no sample can be hidden or redrawn. The items stay private
+    until the report.
     """
     permit(by, "audit.sample", audit.place_id, audit.path)
     require_independent(by, audit.path)
@@ -41,7 +45,7 @@ def sample(
     require(0 < size <= len(things), rules.SAMPLE_SIZE, most=len(things))
     number = len(queries.samples(audit.id)) + 1
     log = current_log()
-    if audit.secret is None:  # opened by an older version: its hash is published with its first sample
+    if audit.secret is None:  # opened by an older release; the hash is published with this sample
         audit.secret = secret_of(audit.code)
         db.session.flush()
     log_root = root(log)
@@ -93,7 +97,9 @@ def write_paper(
     outcome: str | None = None,
     document: Prepared | None = None,
 ) -> AuditPaper:
-    """Write a working paper, about a drawn item (sample, rank) or at large. It replaces the item's last one."""
+    """Store and return a working paper, either general or about the sampled `item` (sample, rank), whose previous
+    paper it replaces.
+    """
     permit(by, "audit.write_paper", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(audit.state == "open", rules.NOT_RUNNING)

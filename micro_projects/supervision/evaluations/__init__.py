@@ -1,1 +1,4 @@
-"""Was it solved? Asked of residents drawn by public lot (X10); how often it was, by kind, firm and community."""
+"""Post-delivery evaluations: randomly drawn residents say whether a project solved the problem (X10).
+
+Also reports solved rates by kind, contractor and community. Start with `actions.py` and `rules.py`.
+"""

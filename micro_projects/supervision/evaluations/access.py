@@ -1,4 +1,4 @@
-"""Who may do what in an evaluation. A worker's entry names the worker, and the resident hears of it."""
+"""Permissions for evaluations. An answer entered by staff records who entered it, and the resident is notified."""
 
 from micro_projects.web.access import ANYONE, ON_ROLL, THE_CLOCK, role
 

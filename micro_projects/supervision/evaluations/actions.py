@@ -1,4 +1,6 @@
-"""X10, what the clock does: freezes who may be asked, asks who was drawn, reminds once, counts and publishes (E5)."""
+"""Scheduler commands for evaluations (X10): freeze the population, invite the sample, remind, count and publish
+(E5).
+"""
 
 from __future__ import annotations
 
@@ -44,7 +46,10 @@ RESULT_FEW = N_(
 
 
 class Frozen(NamedTuple):
-    """Who may be drawn, under their codes, and of which grids; `since`: the journal's last number then."""
+    """A snapshot of the residents eligible for the draw and their grids.
+
+    `since` is the last audit-trail id at the time.
+    """
 
     since: int
     codes: Population
@@ -52,7 +57,10 @@ class Frozen(NamedTuple):
 
 
 def frozen(project: Project) -> Frozen:
-    """Slow for a large roll, so better before the act."""
+    """Snapshot the residents eligible to evaluate a project.
+
+    This is slow for a large roll, so call it before taking the write lock.
+    """
     since, there = seen.get_last_audit_id(), queries.population(project, pack_of(project).evaluation_asked)
     return Frozen(since, Population.of(there.people), there.grids)
 
@@ -60,9 +68,10 @@ def frozen(project: Project) -> Frozen:
 def prepare_draw(
     by: Actor, project: Project, number: int, asks_at: datetime, now: datetime, ahead: Frozen | None = None
 ) -> EvaluationDraw:
-    """Freeze and disclose who may be drawn; the number named is next month's first, for every project alike.
+    """Freeze and publish the population for evaluation `number`, and return its draw, seeded by next month's first
+    lottery number.
 
-    `ahead`: as `frozen` before the act; done again when the roll has changed since.
+    `ahead` is a preloaded `frozen` snapshot; it is recomputed if the roll has changed.
     """
     permit(by, "evaluation.draw", project.place_id, project.path)
     there = ahead if ahead is not None and seen.same(ahead.since) else frozen(project)
@@ -79,7 +88,7 @@ def prepare_draw(
 
 
 def await_number(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> None:
-    """The day has come and nobody entered the lottery's number: the page says whom it waits for."""
+    """Open a task for community workers to enter the overdue lottery number for an evaluation's draw."""
     permit(by, "evaluation.await_number", project.place_id, project.path)
     waiting.open_task(
         project, "draw_evaluation", "worker", now, due=places.due_after(now, 2), ref_id=draw.number
@@ -88,7 +97,7 @@ def await_number(by: Actor, project: Project, draw: EvaluationDraw, now: datetim
 
 
 def drawn(lot: Lot, now: datetime) -> None:
-    """The number was entered: nothing waits for it any more. The clock asks when the day comes."""
+    """Complete the task to enter the lottery number, if the random draw belongs to an evaluation."""
     draw = queries.draw_of(lot.id)
     if draw is not None:
         waiting.complete_task(
@@ -97,7 +106,10 @@ def drawn(lot: Lot, now: datetime) -> None:
 
 
 def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> Evaluation:
-    """Ask the first of the lot's order; who has left the roll since is passed over, which is disclosed."""
+    """Open and return an evaluation, inviting the first residents in the draw.
+
+    Those who left the roll are skipped, and this is published.
+    """
     permit(by, "evaluation.begin", project.place_id, project.path)
     chosen, gone = _first(draw, project.place_id, pack_of(project).evaluation_asked)
     closing.begin_evaluation(project, draw.number, by, now)

@@ -1,1 +1,1 @@
-"""What the journal's acts are called."""
+"""Display labels for audit-trail actions. `words.py` merges the other modules' tables."""

@@ -1,4 +1,4 @@
-"""What acts of acceptance, of the final account and of the warranty are called."""
+"""Audit-trail labels for acceptance, the final account and the warranty."""
 
 from __future__ import annotations
 
@@ -26,6 +26,6 @@ WORDS = {
     "settlement_draft.stand": N_("逾期没有回复，决算草案照旧"),
     "variation.lapse": N_("变更无法生效"),
 }
-"""Journal act → what people read."""
+"""Audit-trail action -> label."""
 TOPICS = {"check_item.": N_("逐项验收"), "settlement_draft.": N_("决算草案")}
-"""How they begin → what the subject is called."""
+"""Action prefix -> topic label."""

@@ -1,4 +1,4 @@
-"""What acts of the neighbourhood's exchange and of mediation are called."""
+"""Audit-trail labels for service requests, mediation and the neighbourhood exchange."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What acts of payments and of the bank are called."""
+"""Audit-trail labels for payments and banking."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What acts of deliberation and of the council are called: what people say to each other, forums, sessions, votes."""
+"""Audit-trail labels for deliberation, forums and council sessions."""
 
 from __future__ import annotations
 
@@ -136,4 +136,4 @@ WORDS = {
     "words_review.keep": N_("保留发言"),
     "words_review.restore": N_("恢复显示发言"),
 }
-"""Journal act → what people read; the others are in `acts`."""
+"""Audit-trail action -> label; merged into `words.WORDS`."""

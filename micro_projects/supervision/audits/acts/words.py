@@ -1,4 +1,4 @@
-"""What the journal's acts are called by those who read it."""
+"""Display labels for all audit-trail actions."""
 
 from __future__ import annotations
 
@@ -331,7 +331,7 @@ WORDS = talking_acts.WORDS | {
     "variation.take_effect": N_("变更生效"),
     "variation.void": N_("变更作废"),
 }
-"""Journal act → what people read."""
+"""Audit-trail action -> label."""
 WORDS |= ending_acts.WORDS | neighbouring_acts.WORDS | paying_acts.WORDS
 
 TOPICS = {
@@ -386,5 +386,5 @@ TOPICS = {
     "top_up.": N_("追加拨款"),
     "variation.": N_("变更"),
 }
-"""How acts of one subject begin → what the subject is called: the journal's filter."""
+"""Action prefix -> topic label, for the audit-trail filter."""
 TOPICS |= ending_acts.TOPICS | neighbouring_acts.TOPICS | paying_acts.TOPICS

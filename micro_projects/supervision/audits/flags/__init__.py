@@ -1,1 +1,4 @@
-"""Red flags, the auditor's desk, looks behind a mask."""
+"""The auditor's dashboard: red flags, the audit-trail viewer and unmasking.
+
+Start with `shown.py`, which lists every flag.
+"""

@@ -1,4 +1,4 @@
-"""Proposals that look like one work brought in as several, each close under its cap."""
+"""The red flag for work that may have been split into several proposals, each just under the cost cap."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from micro_projects.supervision.audits.flags import rules
 from micro_projects.supervision.audits.flags.scope import is_district, subjects, within
 
 LOOKED_AT = 5_000
-"""Newest pairs looked at."""
+"""The maximum number of proposal pairs examined, newest first."""
 GONE = ("withdrawn", "merged")
-"""What their authors took back or put into another is no second work."""
+"""Proposal states that do not count as separate work."""
 
 
 @unpacks_until("percent")
 class NearCap(NamedTuple):
-    """A proposal whose estimate lies close under its cap, with others like it in the same cycle."""
+    """A proposal estimated just under its cap; `others` lists similar proposals in the same cycle."""
 
     code: str
     title: str
@@ -37,7 +37,7 @@ class NearCap(NamedTuple):
 
 
 def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
-    """Estimates from 97 % of their kind's cap, where the same cycle has others alike: one statement."""
+    """Return proposals estimated at 97–100% of their cap that have a similarly titled proposal in the same cycle."""
     caps = {(kind, cap) for pack in by_cycle.values() for kind, cap in pack.caps.items()}
     found: dict[str, NearCap] = {}
     pairs = _pairs(paths, caps=tuple(sorted(caps)), whole=is_district(paths))
@@ -56,6 +56,10 @@ def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
 
 @built_once
 def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bool) -> Executable:
+    """Build the query pairing each near-cap proposal with the others of its kind and cycle.
+
+    `whole` means the entire district.
+    """
     near = [
         and_(
             Proposal.kind == kind,
@@ -64,7 +68,7 @@ def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bo
         )
         for kind, cap in caps
     ]
-    dear = select(Proposal.id).where(or_(false(), *near))  # these first, else every pair of a cycle is read
+    dear = select(Proposal.id).where(or_(false(), *near))  # filter first, or every pair in a cycle is read
     if not whole:
         dear = dear.join(SubjectRow, SubjectRow.id == Proposal.id).where(subjects("proposal", below, whole))
     other, its = get_alias(Proposal, "other"), get_alias(SubjectRow, "its")

@@ -1,19 +1,19 @@
-"""One red flag as the desk describes it."""
+"""The definition type for red flags."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 
 Columns = tuple[tuple[str, str, str], ...]
-"""Name, heading, kind of each column, as the table macro takes them."""
+"""(Name, heading, kind) of each column, for the table macro."""
 
 
 @dataclass(frozen=True, slots=True)
 class Check:
-    """What is looked for, in words. Its rows are found by `shown.looked`, under the same code."""
+    """A red flag's name, explanation and columns. `shown.looked` finds its rows under the same code."""
 
     code: str
     name: str
     why: str
-    """With its limit in figures."""
+    """The explanation, including the thresholds."""
     columns: Columns

@@ -1,4 +1,4 @@
-"""What the auditor reads: the journal of the places audited, files that are not public, what was unmasked."""
+"""Auditors' queries: the audit trail, non-public files and unmasking counts."""
 
 from __future__ import annotations
 
@@ -23,45 +23,48 @@ from micro_projects.supervision.audits.flags.scope import is_district, overlappi
 from micro_projects.supervision.audits.models import Audit, Unmasking
 
 FEW = 1000
-"""Subjects: a community has fewer in a year."""
+"""The most subjects looked up by id when filtering by code. A community has fewer in a year."""
 OF_OBJECTORS = ("objection.receive", "objection.withdraw", "objection.accept", "objection.appeal")
 REPORT = "conduct.report"
 
 
 def audited(by: Actor) -> list[str]:
-    """The paths of the places somebody audits."""
+    """Return the paths of the areas in which the actor is an auditor."""
     return sorted({h.path for h in by.holdings if h.role == "auditor"})
 
 
 def outermost(paths: Sequence[str]) -> list[str]:
-    """Those that lie below no other of them."""
+    """Return the paths that are not below another path in the list."""
     return [path for path in paths if not any(path != other and path.startswith(other) for other in paths)]
 
 
 def narrower(paths: Sequence[str]) -> list[Place]:
-    """What one can look at instead of all these: each of several; of one, the places next below it, but no grid."""
+    """Return the areas offered for narrowing the dashboard: each of several `paths`, or the children (not grids) of
+    a single one.
+    """
     every = places.below(paths, grids=False)
     own = [place for place in every if place.path in paths]
     return own if len(own) > 1 else [place for place in every if own and place.parent_id == own[0].id]
 
 
 def place_audited(by: Actor) -> Place:
-    """The widest of them."""
+    """Return the highest-level area that the actor audits."""
     path = min(audited(by), key=len)
     return db.session.scalars(select(Place).where(Place.path == path)).one()
 
 
 def place_of(line: Line, by: Actor) -> Place:
-    """Where an act belongs: its subject's place; an act without one, to the widest place audited."""
+    """Return an audit-trail entry's area, or the actor's highest audited area if it has none."""
     if line.place_id is None:
         return place_audited(by)
     return db.session.get_one(Place, line.place_id)
 
 
 class Line(NamedTuple):
-    """One act as the auditor reads it.
+    """An audit-trail entry as shown to auditors.
 
-    Who reported words has no name here, but can be unmasked; a shielded objector is for the handler alone.
+    Someone who reported a comment has no name here but can be unmasked. A shielded objector is known only to the
+    objection's handler.
     """
 
     id: int
@@ -77,7 +80,7 @@ class Line(NamedTuple):
 
     @property
     def unnamed(self) -> str:
-        """What is said of who acted where there is no name."""
+        """The label displayed in place of the actor's name when there is none."""
         if self.act == "ballot.cast_by_code":
             return N_("持码的居民")
         if self.act == REPORT or self.act in OF_OBJECTORS or _for_panel(self.act, self.facts):
@@ -95,9 +98,10 @@ def journal(
     since: datetime | None = None,
     until: datetime | None = None,
 ) -> list[Line]:
-    """Acts in the places audited, newest first, before an id (0: from the newest).
+    """Return a page of the audited areas' audit trail, newest first, below id `before` (0 for the start).
 
-    A payment is found by its project's code. Whoever audits the whole district also reads what belongs to no place.
+    `act` and `code` are prefix filters; payments are found by project code. District-wide auditors also see entries
+    without an area.
     """
     query = _lines(paths)
     if before:
@@ -115,19 +119,24 @@ def journal(
 
 
 def _about(code: str) -> ColumnElement[bool]:
-    """The acts of few subjects are looked up; those of many are soon met with from the newest back."""
+    """Return the SQL condition that an entry's subject code starts with `code`, using an id list if few subjects
+    match.
+    """
     begins = SubjectRow.code.startswith(code, autoescape=True)
     ids = db.session.scalars(select(SubjectRow.id).where(begins).limit(FEW + 1)).all()
     return JournalEntry.about_id.in_(ids) if len(ids) <= FEW else begins
 
 
 def line(paths: Sequence[str], number: int) -> Line:
-    """One act; refused (404) when it lies outside the places audited."""
+    """Return the audit-trail entry with id `number`. Raises `Refused` (404) if it is outside the audited areas."""
     row = db.session.execute(_lines(paths).where(JournalEntry.id == number)).first()
     return _line(require_found(row, rules.NO_PERSON))
 
 
 def _lines(paths: Sequence[str]) -> Any:
+    """Build the base query for the areas' audit-trail entries, with actor name, subject code, area and shielded
+    flag.
+    """
     shielded = exists().where(
         Objection.id == JournalEntry.subject_id,
         Objection.person_id == JournalEntry.person_id,
@@ -151,11 +160,15 @@ def _lines(paths: Sequence[str]) -> Any:
 
 
 def _for_panel(act: str, facts: Any) -> bool:
-    """A panel's lot is prepared within another act, often the objector's: that act's line says whose it was."""
+    """Return whether the entry prepares an objection panel's draw.
+
+    Its actor is often the objector, so it is hidden.
+    """
     return act == "lot.prepare" and facts.get("purpose") == "panel"
 
 
 def _line(row: Any) -> Line:
+    """Convert a query row to a `Line`, hiding shielded objectors and the names of people who reported comments."""
     entry, name, code, place_id, shielded = row
     facts = canonical.load(entry.facts.encode())
     shielded = shielded or _for_panel(entry.act, facts)
@@ -176,7 +189,9 @@ def _line(row: Any) -> Line:
 def hidden_files(
     paths: Sequence[str], before: int, limit: int, *, handled: Sequence[str] = ()
 ) -> Sequence[File]:
-    """Files that are not public or are sealed, newest first; but none of an audit of what the reader has `handled`."""
+    """Return a page of the areas' non-public or redacted files, newest first, excluding those of audits of
+    `handled` areas.
+    """
     query = select(File).where(or_(File.public.is_(False), File.sealed_alt != ""), within(File.path, paths))
     if handled:
         query = query.where(~(overlapping(File.path, handled) & exists().where(Audit.id == File.subject_id)))
@@ -186,28 +201,30 @@ def hidden_files(
 
 
 def of_matters(rows: Sequence[File]) -> dict[int, str]:
-    """The codes of the matters that some of these belong to: such a photo is described by the report's own words."""
+    """Return subject id -> code for files attached to service requests, whose descriptions quote the reporter's
+    text.
+    """
     query = select(SubjectRow.id, SubjectRow.kind, SubjectRow.code)
     subjects = db.session.execute(query.where(SubjectRow.id.in_({row.subject_id for row in rows})))
     return {subject: code for subject, kind, code in subjects if kind == "matter"}
 
 
 def of_withheld(rows: Sequence[File]) -> dict[int, str]:
-    """The codes of what the withheld ones among these belong to: their descriptions are sealed."""
+    """Return subject id -> code for the redacted files, whose descriptions are encrypted."""
     ids = {row.subject_id for row in rows if row.is_withheld}
     query = select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids))
     return {row.id: row.code for row in db.session.execute(query)} if ids else {}
 
 
 class Unmasked(NamedTuple):
-    """How often auditors looked behind a mask."""
+    """The number of unmaskings by auditors and the time of the last."""
 
     total: int
     last_at: datetime | None
 
 
 def unmasked(path: str) -> Unmasked:
-    """In a place, in those below it and (an auditor's own place) above it: public."""
+    """Return the public unmasking count for an area, including the areas above and below it."""
     query = select(func.count(), func.max(Unmasking.at, type_=Unmasking.at.type)).where(
         overlapping(Unmasking.path, [path])
     )
@@ -215,6 +232,6 @@ def unmasked(path: str) -> Unmasked:
 
 
 def unmasked_everywhere() -> Unmasked:
-    """The same of the whole district."""
+    """Return the public unmasking count for the whole district."""
     query = select(func.count(), func.max(Unmasking.at, type_=Unmasking.at.type))
     return Unmasked(*db.session.execute(query).one())

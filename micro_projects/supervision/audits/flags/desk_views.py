@@ -1,4 +1,4 @@
-"""The auditor's desk: red flags first, then everything; reading changes nothing, unmasking is counted."""
+"""Views for auditors: the red-flag dashboard, the audit trail and unmasking."""
 
 from __future__ import annotations
 
@@ -30,13 +30,15 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 
 MOST_OPEN = 20
-"""Running audits, and open findings, that the desk lists of a place."""
+"""The maximum running audits, and open findings, listed per area."""
 
 
 @bp.get("/audit")
 @allow("audit.read")
 def desk() -> Any:
-    """Where to look first, with the figures behind it; with ``place``, in that part of what one audits."""
+    """Show the auditor's dashboard of red flags, running audits and open findings, optionally narrowed by
+    ``place``.
+    """
     paths, chosen = desk_reading.outermost(desk_reading.audited(get_actor())), None
     if code := request.args.get("place"):
         chosen = places.place(code)
@@ -69,7 +71,7 @@ def desk() -> Any:
 @bp.get("/audit/journal")
 @allow("audit.read")
 def journal() -> Any:
-    """Every act in the places audited, newest first."""
+    """Show the filtered audit trail of the user's audited areas, newest first."""
     form = forms.Filter(request.args)
     form.validate()
     asked = {name: form[name].data for name in ("act", "code") if form[name].data and not form[name].errors}
@@ -94,6 +96,7 @@ def journal() -> Any:
 
 
 def _midnight(day: date | None, plus: int = 0) -> datetime | None:
+    """Return local midnight `plus` days after `day`, or None if the day is missing or out of range."""
     if day is None or not date(2000, 1, 1) <= day <= date(9000, 1, 1):
         return None
     return midnight(day, ZONE, plus)
@@ -102,11 +105,12 @@ def _midnight(day: date | None, plus: int = 0) -> datetime | None:
 @bp.get("/audit/journal/<int:number>")
 @allow("audit.read")
 def entry(number: int) -> Any:
-    """One act, with the form to see who did it."""
+    """Show one audit-trail entry with the form for unmasking its actor."""
     return _entry(number, forms.Unmask())
 
 
 def _entry(number: int, form: forms.Unmask, *, name: str = "", extra: Any = ()) -> str:
+    """Render an audit-trail entry's page, with the unmasked `name` or the errors in `extra`."""
     line = desk_reading.line(desk_reading.audited(get_actor()), number)
     return render_template(
         "supervision/audits/flags/entry.html",
@@ -121,10 +125,11 @@ def _entry(number: int, form: forms.Unmask, *, name: str = "", extra: Any = ()) 
 @bp.post("/audit/journal/<int:number>")
 @allow("audit.unmask")
 def unmask(number: int) -> Any:
-    """The real name behind an act, shown in this answer only."""
+    """Reveal the real name of an audit-trail entry's actor, in this response only, and record the access."""
     form = forms.Unmask()
 
     def look(at: datetime) -> str:
+        """Record the unmasking and return the actor's real name."""
         line = desk_reading.line(desk_reading.audited(get_actor()), number)
         person, where = (
             require_found(line.person_id, rules.NO_PERSON),
@@ -144,11 +149,12 @@ def unmask(number: int) -> Any:
 @bp.get("/audit/files")
 @allow("audit.read")
 def hidden_files() -> Any:
-    """Files that are not public."""
+    """List the non-public files in the user's audited areas."""
     return _hidden_files()
 
 
 def _hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
+    """Return the list of non-public files with any error, and the HTTP status."""
     paths = desk_reading.audited(get_actor())
     handled = [h.path for h in get_actor().bound_by if h.role in rules.HANDLES]
     rows = desk_reading.hidden_files(paths, paging.after_id(), paging.SIZE + 1, handled=handled)
@@ -166,7 +172,7 @@ def _hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
 @bp.post("/audit/files/<token>")
 @allow("audit.unmask")
 def open_file(token: str) -> Any:
-    """One of them, counted."""
+    """Send a non-public file to an auditor, recording the access and its reason."""
     form = forms.Unmask()
     try:
         require(not form.reason.data or form.reason.validate(form), rules.REASON_TOO_LONG)

@@ -1,4 +1,4 @@
-"""What the money's red flags say of themselves: names, limits in figures, columns."""
+"""Names, explanations and columns of the financial red flags."""
 
 from __future__ import annotations
 

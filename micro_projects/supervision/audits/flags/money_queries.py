@@ -1,4 +1,4 @@
-"""The rows of the money's red flags: quotations, payments and lines of the bank, in one statement."""
+"""Queries for the financial red flags: quotations, payments and bank lines."""
 
 from __future__ import annotations
 
@@ -55,11 +55,11 @@ from micro_projects.supervision.audits.flags.scope import is_district, place_nam
 from micro_projects.web.formatting import ZONE
 
 LOOKED_AT = 1_500
-"""Newest rows of each kind."""
+"""The maximum rows of each kind examined, newest first."""
 
 
 class Money(NamedTuple):
-    """What the money's flags look at."""
+    """The input rows for the financial red flags."""
 
     bids: list[Bid]
     payments: list[Paid]
@@ -67,7 +67,7 @@ class Money(NamedTuple):
 
 
 def money(paths: Sequence[str], now: datetime) -> Money:
-    """All three, over the places audited: one statement."""
+    """Return the newest quotations, released payments and suspicious bank lines in the audited areas, in one query."""
     rows = db.session.execute(*_newest(paths, now - UNEXPLAINED, whole=is_district(paths)))
     found = Money([], [], [])
     lines: dict[int, Line] = {}
@@ -86,7 +86,7 @@ def money(paths: Sequence[str], now: datetime) -> Money:
 
 
 def find_explained_months(paths: Sequence[str]) -> list[ExplainedMonth]:
-    """Months in which a place explained more than the limit, whether confirmed or not; newest first."""
+    """Return the months in which an area explained bank lines totalling more than the review limit, newest first."""
     limit, fen = review_queries.get_limit(), func.abs(cast(BankLine.amount, BigInteger))
     lines = (
         select(
@@ -121,6 +121,10 @@ def find_explained_months(paths: Sequence[str]) -> list[ExplainedMonth]:
 
 @built_once
 def _newest(below: Sequence[str], late: datetime, *, whole: bool) -> Executable:
+    """Build the union query for the newest quotations, payments and suspicious bank lines.
+
+    Unreconciled lines count if imported before `late`.
+    """
     projects = subjects("project", below, whole)
     here = within(Place.path, below) if whole else BankStatement.place_id.in_(ids_within(below))
     denied, orders = _DENIED, _DROPPED
@@ -138,6 +142,7 @@ def _newest(below: Sequence[str], late: datetime, *, whole: bool) -> Executable:
 
 
 def _row(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
+    """Build a select of `kind` and `columns` under the common labels that the union needs."""
     names = ("code", "place", "number", "other", "name", "amount", "flag", "first", "second", "third")
     labelled = [column.label(name) for column, name in zip(columns, names, strict=True)]
     return select(literal(kind).label("kind"), *labelled)
@@ -149,17 +154,20 @@ _OF_LINE = (Place.code, BankLine.id, BankStatement.number, _WORDS, BankLine.amou
 _DENIED = select(BankMatch.line_id).where(
     BankMatch.undone_at.is_(None), BankMatch.ground != "", ~BankMatch.sent_back
 )
-"""Lines said to be no posting. They are few: listed once, not asked of each line."""
+"""Ids of lines explained as not project money. They are few, so this is not a correlated subquery."""
 _DROPPED = (
     select(PaymentOrder.place_id, PaymentOrder.made_at)
     .join_from(PaymentOrder, OrderedPayment)
     .where(OrderedPayment.dropped_at.is_not(None))
 )
-"""What was taken out of an order."""
+"""Items that were dropped from a payment order."""
 
 
 def _bids() -> Select[*tuple[Any, ...]]:
-    """Quotations opened, and who won: also a firm that signed and was replaced."""
+    """Build the query for opened quotations and whether each won.
+
+    A contractor that signed and was replaced counts as a winner.
+    """
     signed = exists().where(Contract.project_id == Award.project_id, Contract.award_id == Award.id)
     won = exists().where(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None) | signed)
     columns = (
@@ -178,14 +186,12 @@ def _bids() -> Select[*tuple[Any, ...]]:
         .join(SubjectRow, SubjectRow.id == Procurement.project_id)
         .join(Place, Place.id == SubjectRow.place_id)
         .where(Quotation.amount.is_not(None), Procurement.void_at.is_(None))
-        .order_by(
-            Quotation.procurement_id.desc(), Quotation.id
-        )  # as an index has them: the older are not read
+        .order_by(Quotation.procurement_id.desc(), Quotation.id)  # index order, so older rows are not read
     )
 
 
 def _payments() -> Select[*tuple[Any, ...]]:
-    """Payments released, with the time of each step."""
+    """Build the query for released payments with their request, verification and release times."""
     request = PaymentRequest
     steps = (request.requested_at, request.verified_at, request.released_at)
     return (
@@ -208,7 +214,7 @@ def _payments() -> Select[*tuple[Any, ...]]:
 
 
 def _newest_cycle() -> ColumnElement[str]:
-    """Of a `Place`. A community's is found by index."""
+    """Return the SQL expression for the code of a `Place`'s newest cycle, or else of the newest cycle below it."""
     cycle = get_alias(SubjectRow, "newest cycle")
     last = select(cycle.code).where(cycle.kind == "cycle").order_by(cycle.id.desc()).limit(1)
     own, below = last.where(cycle.place_id == Place.id), last.where(cycle.path.startswith(Place.path))
@@ -216,9 +222,10 @@ def _newest_cycle() -> ColumnElement[str]:
 
 
 def _lines(denied: ColumnElement[bool], late: datetime) -> Select[*tuple[Any, ...]]:
-    """Lines that nobody explained in time, or that name a payment and were said to have nothing to do with it.
+    """Build the query for bank lines left unreconciled too long, or that cite a payment yet were explained as
+    unrelated.
 
-    So too a receipt that names none and was said to be one's return: by that the payment can go out again.
+    Includes unreferenced receipts recorded as returns, since those let a payment go out again.
     """
     said = exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
     return (
@@ -231,7 +238,9 @@ def _lines(denied: ColumnElement[bool], late: datetime) -> Select[*tuple[Any, ..
 
 
 def _struck(paths: Sequence[str], denied: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
-    """Lines that were said to be no posting and are as much as something struck, with when that was recorded."""
+    """Build the query for lines explained as unrelated whose amount equals a cancelled posting, with that posting's
+    time.
+    """
     struck = select_struck().add_columns(SubjectRow.code, SubjectRow.path).subquery()
     accounts = select(PayingAccount.id).where(starts_with(struck.c.path, PayingAccount.path))
     return (
@@ -247,12 +256,12 @@ def _struck(paths: Sequence[str], denied: ColumnElement[bool]) -> Select[*tuple[
 def _dropped(
     paths: Sequence[str], denied: ColumnElement[bool], orders: Select[int, datetime]
 ) -> Select[*tuple[Any, ...]]:
-    """Lines said to be no posting, as much as what was taken out of an order or as that order; with its time.
+    """Build the query for lines explained as unrelated whose amount equals a dropped order item or its order.
 
-    If the bank paid it all the same, it was paid twice. A receipt called the bank's error counts as its return.
+    If the bank paid such an item anyway, it was paid twice. Receipts count only if explained as a bank error.
     """
     each = (orders.add_columns(one.label("amount")) for one in (OrderedPayment.amount, PaymentOrder.total))
-    sums = union(*each).subquery()  # listed once, not asked of each line
+    sums = union(*each).subquery()  # computed once, not per line
     error = exists().where(
         BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None), BankMatch.ground == "bank_error"
     )
@@ -267,6 +276,7 @@ def _dropped(
 
 
 def _line(cycle: str | None, place: str, statement: int, words: str, amount: Any, number: int) -> Line:
+    """Build a flagged bank `Line` from a union row; `words` is the booking date followed by the cited codes."""
     booked_on, _, names = words.partition(" ")
     url = f"/c/{place}/bank/statements/{statement}"
     return Line(

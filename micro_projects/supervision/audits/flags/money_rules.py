@@ -1,6 +1,6 @@
-"""Red flags where money goes wrong: quotations, payments, the bank. Plain figures over fixed rows: pure.
+"""Pure red-flag rules for quotations, payments and late notices.
 
-Each limit stands here once, and in words beside its figures on the desk (`money_checks`).
+The thresholds here are also stated in the descriptions in `money_checks`.
 """
 
 from __future__ import annotations
@@ -14,27 +14,27 @@ from typing import NamedTuple
 from micro_projects.kernel.money import Money
 
 SAME_RATIO = 3
-"""Invitations one after the other in which a losing quotation has the same ratio to the winner's."""
+"""The minimum consecutive tenders in which a losing quotation has the same ratio to the winner's."""
 SPREAD = 20
 """Basis points by which such ratios may differ."""
 LUCK = 100
-"""Firms that win in turn are named once luck does it in fewer than one of so many runs."""
+"""Winner rotation is flagged once its probability by chance is below one in this many."""
 HASTE = timedelta(minutes=10)
-"""From the request to the release: three people cannot have looked at it."""
+"""A request-to-release time too short for three people to have checked the payment."""
 HUNG = timedelta(days=1)
-"""A notice that hung shorter than this when the step it guards was taken."""
+"""The minimum time a notice should be on the board before the step it controls."""
 UNEXPLAINED = timedelta(days=7)
-"""After so long a line of the bank should be explained."""
+"""How long a bank line may stay unreconciled."""
 
 
 class Bid(NamedTuple):
-    """One quotation that was opened."""
+    """An opened quotation."""
 
     code: str
-    """Of the project."""
+    """The project's code."""
     place: str
     invitation: int
-    """Later ones are larger."""
+    """The tender's id; later ones are larger."""
     firm_id: int
     firm: str
     amount: Money
@@ -42,7 +42,7 @@ class Bid(NamedTuple):
 
 
 class Ratio(NamedTuple):
-    """Losing quotations that keep the same ratio to the winner's."""
+    """A flag row: losing quotations with a constant ratio to the winner's."""
 
     firms: str
     codes: str
@@ -52,7 +52,7 @@ class Ratio(NamedTuple):
 
 
 class Turn(NamedTuple):
-    """Firms that quote together and win one after the other."""
+    """A flag row: bidders that quote together and win in rotation."""
 
     firms: str
     codes: str
@@ -61,7 +61,7 @@ class Turn(NamedTuple):
 
 
 class Paid(NamedTuple):
-    """One payment's three steps."""
+    """A payment with its request, verification and release times."""
 
     code: str
     number: int
@@ -72,32 +72,32 @@ class Paid(NamedTuple):
 
     @property
     def payment(self) -> str:
-        """``FT-LH-2026-001-P2``, as the bank's file names it."""
+        """The payment's bank reference, such as ``FT-LH-2026-001-P2``."""
         return f"{self.code}-P{self.number}"
 
     @property
     def url(self) -> str:
-        """Its page."""
+        """The URL of the payment's page."""
         return f"/projects/{self.code}/payments/{self.number}"
 
     @property
     def minutes(self) -> int:
-        """From the request to the release."""
+        """The whole minutes from request to release."""
         return int((self.released_at - self.requested_at) / timedelta(minutes=1))
 
 
 class Line(NamedTuple):
-    """A line of the bank that the ledger knows nothing of."""
+    """A flag row: a bank line with no ledger posting."""
 
     line: str
     url: str
     amount: Money
-    """Below zero: it went out."""
+    """Negative for outgoing money."""
     booked_on: date
     names: str
-    """Payments that the bank's own words name, though it was said to be something else."""
+    """The payment codes cited in the bank's memo."""
     about: str
-    """The cycle that a finding would be about."""
+    """The code of the cycle against which a finding would be raised."""
 
 
 class ExplainedMonth(NamedTuple):
@@ -111,11 +111,11 @@ class ExplainedMonth(NamedTuple):
     unconfirmed: Money
     limit: Money
     about: str
-    """The cycle that a finding would be about."""
+    """The code of the cycle against which a finding would be raised."""
 
 
 class Hung(NamedTuple):
-    """A notice that hung only just before the step it guards, or after it."""
+    """A flag row: a notice put on the board just before, or after, the step it controls."""
 
     notice: str
     url: str
@@ -126,7 +126,7 @@ class Hung(NamedTuple):
 
 
 def invitations(bids: Iterable[Bid]) -> list[list[Bid]]:
-    """Quotations by invitation, oldest first, each from the lowest up; only those that somebody won."""
+    """Group quotations by tender, oldest tender and lowest price first, omitting tenders without a winner."""
     found: dict[int, list[Bid]] = defaultdict(list)
     for bid in bids:
         found[bid.invitation].append(bid)
@@ -138,9 +138,11 @@ def invitations(bids: Iterable[Bid]) -> list[list[Bid]]:
 
 
 def same_ratio(bids: Iterable[Bid]) -> list[Ratio]:
-    """`SAME_RATIO` invitations in a row, or more, in which a losing price has the same ratio to the winner's.
+    """Return runs of at least `SAME_RATIO` consecutive tenders in which a losing price has the same ratio to the
+    winner's.
 
-    Looked at for each two firms, and for each rank among firms that always quote together: rings change the winner.
+    Checked for each pair of bidders, and for each rank in a fixed group of bidders, because rings rotate the
+    winner.
     """
     series: dict[Hashable, list[tuple[int, Bid, Bid]]] = defaultdict(list)
     for one in invitations(bids):
@@ -164,7 +166,10 @@ def same_ratio(bids: Iterable[Bid]) -> list[Ratio]:
 
 
 def _alike(told: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid]]:
-    """The longest run of ratios within `SPREAD`, none left out: of many honest prices some are always alike."""
+    """Return the longest consecutive run of (ratio, loser, winner) whose ratios lie within `SPREAD`.
+
+    Scattered similar ratios occur by chance.
+    """
     best: Sequence[tuple[int, Bid, Bid]] = ()
     first = 0
     for last in range(len(told)):
@@ -176,12 +181,15 @@ def _alike(told: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid
 
 
 def _spread(told: Sequence[tuple[int, Bid, Bid]]) -> int:
+    """Return the range of the ratios in a run, in basis points."""
     ratios = [ratio for ratio, _, _ in told]
     return max(ratios) - min(ratios)
 
 
 def turns(firms: int) -> int:
-    """Invitations from which it is no luck that `firms` win one after the other: 8 of two, 6 of three to five."""
+    """Return how many tenders won in rotation are unlikely to be chance for this many bidders: 8 for two, 6 for
+    three to five.
+    """
     run = firms
     while factorial(firms) * LUCK > firms**run:
         run += 1
@@ -189,7 +197,9 @@ def turns(firms: int) -> int:
 
 
 def in_turn(bids: Iterable[Bid]) -> list[Turn]:
-    """The same firms, quoting together, each winning in its turn, more often than luck would have it (`turns`)."""
+    """Return the groups of bidders that quote together and win in rotation for longer than chance explains (see
+    `turns`).
+    """
     series: dict[tuple[str, frozenset[int]], list[Bid]] = defaultdict(list)
     for one in invitations(bids):
         if len(one) > 1:
@@ -207,7 +217,7 @@ def in_turn(bids: Iterable[Bid]) -> list[Turn]:
 
 
 def _around(winners: Sequence[Bid], firms: int) -> Sequence[Bid]:
-    """The longest run in which each wins again only after all the others, in the same order."""
+    """Return the longest run of winners that rotates through the `firms` bidders in a fixed order."""
     best: Sequence[Bid] = ()
     for first in range(len(winners)):
         last = first
@@ -219,13 +229,13 @@ def _around(winners: Sequence[Bid], firms: int) -> Sequence[Bid]:
 
 
 def _next(run: Sequence[Bid], firms: int) -> bool:
-    """Whether the last winner of a run is the one whose turn it was."""
+    """Return whether the run's last winner continues a rotation among `firms` bidders."""
     newest, before = run[-1].firm_id, [bid.firm_id for bid in run[:-1]]
     return newest not in before if len(run) <= firms else newest == before[-firms]
 
 
 def hasty(payments: Iterable[Paid]) -> list[Paid]:
-    """Requested, checked and released within `HASTE`, newest first."""
+    """Return the payments released within `HASTE` of their request, newest first."""
     found = [paid for paid in payments if paid.released_at - paid.requested_at <= HASTE]
     return sorted(found, key=lambda paid: (paid.released_at, paid.code, paid.number), reverse=True)
 
@@ -233,7 +243,9 @@ def hasty(payments: Iterable[Paid]) -> list[Paid]:
 def hung_last(
     notice: str, owner: str, on_board_at: datetime | None, released_at: datetime | None
 ) -> Hung | None:
-    """The notice, when its step was taken less than `HUNG` after it hung, or though it never did."""
+    """Return a flag row if the notice was on the board for less than `HUNG` (or never) before its release,
+    otherwise None.
+    """
     if released_at is None:
         return None
     hung = released_at - (on_board_at or released_at)

@@ -1,4 +1,4 @@
-"""The red flags' figures: each one statement, over the places audited."""
+"""Queries that supply the red flags' data for the audited areas."""
 
 from __future__ import annotations
 
@@ -55,15 +55,15 @@ from micro_projects.voting.rounds.models import RollMark, Round
 from micro_projects.voting.rounds.rules import CHANNELS
 
 LOOKED_AT = 500
-"""Newest cycles and notices looked at."""
+"""The maximum cycles, projects or notices examined, newest first."""
 ROUNDS = 200
-"""Newest rounds looked at: every mark of each is counted."""
+"""The maximum voting rounds examined; lower because every roll mark in them is counted."""
 IN_WINDOW = ("proposal.submit", "proposal.support")
 BY_THE_ROLL = ("people.register", "people.renew_password", "people.activate")
 
 
 class Window(NamedTuple):
-    """When the proposing window of a cycle ends."""
+    """The end of a cycle's proposing window."""
 
     cycle_id: int
     code: str
@@ -71,7 +71,7 @@ class Window(NamedTuple):
 
 
 def cycles(paths: Sequence[str]) -> tuple[dict[int, Pack], list[Window]]:
-    """The rule packs of the newest cycles there, and their proposing windows: one statement."""
+    """Return the rules (by cycle id) and the proposing deadlines of the areas' newest cycles."""
     rows = db.session.execute(*_cycles(paths)).all()
     windows = [Window(cycle, code, ends_at) for cycle, _, code, ends_at in rows if ends_at is not None]
     return {cycle: Pack.thawed(pack.encode()) for cycle, pack, _, _ in rows}, windows[: flag_rules.MOST]
@@ -79,6 +79,7 @@ def cycles(paths: Sequence[str]) -> tuple[dict[int, Pack], list[Window]]:
 
 @built_once
 def _cycles(below: Sequence[str]) -> Select[int, str, str, datetime | None]:
+    """Build the query for the newest cycles' ids, rules, codes and proposing deadlines."""
     return (
         select(Cycle.id, Cycle.pack_json, SubjectRow.code, Phase.ends_at)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
@@ -92,7 +93,9 @@ def _cycles(below: Sequence[str]) -> Select[int, str, str, datetime | None]:
 def with_contracts(
     paths: Sequence[str], by_cycle: dict[int, Pack]
 ) -> tuple[list[flag_rules.Project], list[flag_rules.Project], list[flag_rules.Project]]:
-    """With the contract in force; with what replaced firms earned added; once for each contract ever signed."""
+    """Return the areas' newest projects as three lists: with their current contract, with replaced contractors'
+    earnings added to it, and once per contract ever signed.
+    """
     last: dict[str, flag_rules.Project] = {}
     whole: dict[str, flag_rules.Project] = {}
     signed = []
@@ -110,6 +113,9 @@ def with_contracts(
 
 @built_once
 def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
+    """Build the query for the newest projects, one row per contract, with variation, acceptance and evaluation
+    figures.
+    """
     varied = select(Variation.amount).where(
         Variation.project_id == Project.id,
         Variation.contract_id == Contract.id,
@@ -145,16 +151,21 @@ def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
 
 
 def _earned_before() -> ScalarSelect[int]:
-    """In fen, the verified milestones of a project's ended contracts, with their share of the advance."""
+    """Return a subquery for the fen earned under a project's ended contracts: verified milestones plus their share
+    of the advance.
+    """
     ended = get_alias(Contract, "ended")
     fen = cast(Milestone.amount, BigInteger) + cast(ended.advance, BigInteger) * Milestone.weight // 100
-    verified = func.sum(fen).filter(Milestone.state == "verified")  # here, so that they are found by contract
+    # FILTER rather than WHERE, so that the contract index is used
+    verified = func.sum(fen).filter(Milestone.state == "verified")
     query = select(verified).join_from(ended, Milestone, Milestone.contract_id == ended.id)
     return query.where(ended.project_id == Project.id, ended.ended_at.is_not(None)).scalar_subquery()
 
 
 def _compared() -> Exists:
-    """Whether the firm of a contract was compared with somebody; before there is one, the project's winner."""
+    """Return the SQL condition that the contract's award (or, without a contract, the current award) had a
+    competing quotation.
+    """
     loser = get_alias(Quotation, "loser")
     its = (Award.id == Contract.award_id) | (Contract.id.is_(None) & Award.cancelled_at.is_(None))
     return (
@@ -169,6 +180,7 @@ def _compared() -> Exists:
 
 
 def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
+    """Convert a project query row to the red flags' `Project`, adding thresholds from its cycle's rules."""
     pack = by_cycle.get(row.cycle_id or 0) or Pack()
     return flag_rules.Project(
         code=row.code,
@@ -196,13 +208,16 @@ def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
 
 
 def _channels(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
-    """Votes by channel of the newest closed rounds that stand and were open on the web as well as in person."""
+    """Build the query that counts voters by channel in the newest closed, non-void rounds open both online and in
+    person.
+    """
     has = Round.channels.contains
     closed = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).correlate(None)
     closed = closed.where(within(SubjectRow.path, paths), Round.mark_root.is_not(None))
     closed = closed.where(Round.state != "void", has("web"), has("paper") | has("booth"))
     closed = closed.order_by(Round.id.desc()).limit(ROUNDS)
-    each = (func.count().filter(RollMark.channel == one).label(one) for one in CHANNELS)  # no mark is sorted
+    # FILTER avoids sorting the marks
+    each = (func.count().filter(RollMark.channel == one).label(one) for one in CHANNELS)
     marks = select(RollMark.round_id, *each).where(RollMark.round_id.in_(closed))
     counted = marks.group_by(RollMark.round_id).subquery()
     return (
@@ -217,7 +232,7 @@ def _channels(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
 def counts(
     paths: Sequence[str], windows: Sequence[Window]
 ) -> tuple[dict[str, dict[str, int]], list[LastMinute]]:
-    """Votes by channel of each closed round, and steps in the last hour of the proposing windows: one statement."""
+    """Return voter counts by round code and channel, and the cycles with a rush in the last hour of proposing."""
     votes: dict[str, dict[str, int]] = {}
     steps: dict[str, int] = {}
     for code, last, *marks in db.session.execute(*_counts(paths, windows=tuple(windows))):
@@ -232,12 +247,13 @@ def counts(
 
 @built_once
 def _counts(below: Sequence[str], *, windows: tuple[Window, ...]) -> Executable:
+    """Build the union query for voter counts by channel and last-hour proposing activity."""
     return union_all(select(_channels(below).subquery()), _last_minute(windows))
 
 
 @unpacks_until("on_board_at")
 class LatePosting(NamedTuple):
-    """A notice that hung late on the board, or was never reported there."""
+    """A flag row: a notice put on the physical board late or never."""
 
     notice: str
     url: str
@@ -248,12 +264,14 @@ class LatePosting(NamedTuple):
 
 
 def posted(paths: Sequence[str]) -> Sequence[Any]:
-    """The newest notices, with when each hung and when it was let go."""
+    """Return (code, owner code, published, first put on the board, first released) for the areas' newest notices."""
     return db.session.execute(*_postings(paths, whole=is_district(paths))).all()
 
 
 def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
-    """What `postings` says of those that were `posted`."""
+    """From the rows of `posted`, return the notices put on the board late, and those put up just before their
+    release.
+    """
     calendar = places.calendar()
     late, hung = [], []
     for code, owner, posted_at, on_board_at, released_at in notices:
@@ -267,6 +285,7 @@ def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosti
 
 @built_once
 def _postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
+    """Build the query for the newest notices with a period, with their first board posting and first release."""
     hung = func.min(PostingReport.at, type_=PostingReport.at.type)
     first = select(hung).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     step = func.min(NoticeSubject.released_at, type_=NoticeSubject.released_at.type)
@@ -281,7 +300,7 @@ def _postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
 
 
 class LastMinute(NamedTuple):
-    """A cycle with steps in the last hour of its proposing window."""
+    """A flag row: a cycle with many submissions and seconds in the last hour of proposing."""
 
     cycle: str
     ends_at: datetime
@@ -289,7 +308,9 @@ class LastMinute(NamedTuple):
 
 
 def _last_minute(windows: Sequence[Window]) -> Select[*tuple[Any, ...]]:
-    """Proposals and seconds in a window's last hour, by the cycle's id, where they are many and a large part."""
+    """Build the query for (cycle id, count) where last-hour proposals and seconds exceed the `LAST_STEPS` and
+    `LAST_SHARE` thresholds.
+    """
     before = [and_(SubjectRow.cycle_id == w.cycle_id, JournalEntry.at < w.ends_at) for w in windows]
     late = [
         and_(SubjectRow.cycle_id == w.cycle_id, JournalEntry.at >= w.ends_at - flag_rules.LAST)
@@ -314,7 +335,7 @@ def _last_minute(windows: Sequence[Window]) -> Select[*tuple[Any, ...]]:
 
 
 def _busy(windows: Sequence[Window]) -> Select[int | None]:
-    """Cycles with many steps in the last hour of any of the windows: only theirs need all be counted."""
+    """Build the query for ids of cycles with enough last-hour activity to be worth counting in full."""
     ends = sorted({w.ends_at for w in windows})
     hours = (and_(JournalEntry.at >= end - flag_rules.LAST, JournalEntry.at < end) for end in ends)
     return (
@@ -328,7 +349,7 @@ def _busy(windows: Sequence[Window]) -> Select[int | None]:
 
 
 class SameOrigin(NamedTuple):
-    """A connection from which many residents' accounts were opened or recovered."""
+    """A flag row: many residents' accounts opened or recovered from one network origin."""
 
     place: str
     accounts: int
@@ -337,7 +358,9 @@ class SameOrigin(NamedTuple):
 
 
 def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
-    """Accounts opened or recovered, grouped by connection, known as a keyed hash. One statement."""
+    """Return the network origins (compared by keyed hash) from which many accounts were recently opened or
+    recovered.
+    """
     every: defaultdict[tuple[str, str], list[datetime]] = defaultdict(list)
     for facts, place, at in db.session.execute(*_by_the_roll(paths, now - flag_rules.ORIGIN_DAYS)):
         known = canonical.load(facts.encode())
@@ -353,6 +376,7 @@ def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
 
 @built_once
 def _by_the_roll(below: Sequence[str], since: datetime) -> Select[str, str, datetime]:
+    """Build the query for audit entries of residents' registrations, activations and password resets after `since`."""
     helped = select(JournalEntry.id).where(JournalEntry.on_behalf_of.is_not(None), JournalEntry.at > since)
     return (
         select(JournalEntry.facts, place_name(), JournalEntry.at)

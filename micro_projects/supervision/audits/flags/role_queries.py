@@ -10,7 +10,7 @@ from micro_projects.community.people.role_conflict_queries import format_role, l
 
 
 class CombinedRoles(NamedTuple):
-    """One row of the flag."""
+    """A flag row: a person, two incompatible roles and the period of overlap."""
 
     name: str
     first: str
@@ -20,7 +20,10 @@ class CombinedRoles(NamedTuple):
 
 
 def list_combined_roles(paths: Sequence[str]) -> list[CombinedRoles]:
-    """Ended combinations stay listed, after the current ones: giving up a role must not hide it from an audit."""
+    """Return the incompatible role combinations in the areas, current ones first.
+
+    Ended ones stay listed so that resigning cannot hide them.
+    """
     return [
         CombinedRoles(
             one.first.name, format_role(one.first), format_role(one.second), one.from_on, one.until_on

@@ -1,4 +1,4 @@
-"""The rows that red flags are found in, and those they give."""
+"""Input and result row types for the red flags."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from micro_projects.kernel.money import Money
 
 @unpacks_until("compared_from")
 class Project(NamedTuple):
-    """What the flags know of one project."""
+    """The project data that the red flags examine."""
 
     code: str
     title: str
@@ -23,49 +23,49 @@ class Project(NamedTuple):
     contract: Money | None
     signed_on: date | None
     varied: Money
-    """The sum of all variations that took effect, each without its sign."""
+    """The sum of the absolute amounts of all effective variations."""
     variations: int
     failed: int
-    """Acceptances that failed."""
+    """The number of failed acceptance checks."""
     accepted: bool
     answers: int | None
     yes: int | None
     compared_from: Money
-    """From which amount quotations had to be compared (rule pack)."""
+    """The amount from which the cycle rules require competing quotations."""
     council_from: int = 1_000
-    """Basis points of the contract from which its variations go to the council (rule pack)."""
+    """The share of the contract, in basis points, above which variations need the council."""
     solved_from: int = 6_000
-    """Basis points of the answers from which it counts as solved (rule pack)."""
+    """The share of answers, in basis points, needed to count as solved."""
     unit: str = ""
-    """What its work is counted in, when it is."""
+    """The unit in which the work is measured, if any."""
     quantity: int | None = None
-    """In thousandths."""
+    """In thousandths of the unit."""
     compared: bool = False
-    """Whether its winner's price was compared with somebody's."""
+    """Whether the winning quotation had a competitor."""
 
     @property
     def url(self) -> str:
-        """Its page."""
+        """The URL of the project's page."""
         return f"/projects/{self.code}"
 
 
 @unpacks_until("percent")
 class Firm(NamedTuple):
-    """A firm with many contracts in one place."""
+    """A flag row: a contractor with many contracts in one community."""
 
     firm: str
     place: str
     contracts: int
     total: Money
     percent: str
-    """Of all that was contracted there."""
+    """Its share of the community's total contract value."""
     codes: str = ""
     url: str = ""
 
 
 @unpacks_until("last_on")
 class Split(NamedTuple):
-    """Contracts that each stay under the amount from which quotations must be compared, together above it."""
+    """A flag row: contracts that are each below the competitive-quotation threshold but together reach it."""
 
     firm: str
     place: str
@@ -78,7 +78,7 @@ class Split(NamedTuple):
 
 
 class Varied(NamedTuple):
-    """A project whose variations come close to the council's limit, or pass it."""
+    """A flag row: a project whose variations are just under, or far over, the council's threshold."""
 
     title: str
     url: str
@@ -89,7 +89,7 @@ class Varied(NamedTuple):
 
 
 class Dear(NamedTuple):
-    """A project dearer than those like it."""
+    """A flag row: a project much more expensive than similar ones."""
 
     title: str
     url: str
@@ -100,7 +100,7 @@ class Dear(NamedTuple):
 
 
 class Apart(NamedTuple):
-    """Accepted without a failed item, and residents say it was not solved."""
+    """A flag row: a project that passed acceptance at once but that residents do not consider solved."""
 
     title: str
     url: str
@@ -109,7 +109,7 @@ class Apart(NamedTuple):
 
 
 class Paper(NamedTuple):
-    """A round with votes by paper out of proportion."""
+    """A flag row: a round with a disproportionate share of paper and booth votes."""
 
     round: str
     url: str

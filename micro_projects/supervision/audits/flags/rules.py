@@ -1,6 +1,6 @@
-"""Red flags (疑点): where an auditor looks first. Each is a plain figure over fixed rows; none accuses: pure.
+"""Pure red-flag rules (疑点). A flag shows an auditor where to look first; it is not an accusation.
 
-Every limit stands here once, and is printed beside its figures on the desk.
+The thresholds here are also stated in the flags' descriptions.
 """
 
 from __future__ import annotations
@@ -22,64 +22,68 @@ from micro_projects.supervision.audits.flags.rows import Split as Split
 from micro_projects.supervision.audits.flags.rows import Varied as Varied
 
 NEAR_CAP = 97
-"""Percent of the cap from which an estimate is close under it."""
+"""The percentage of the cap from which an estimate is flagged."""
 SAME_FIRM = 5
-"""Contracts of one firm in one place from which it is worth a look."""
+"""The minimum number of one contractor's contracts in a community to flag."""
 SAME_FIRM_SHARE = 75
-"""And so many percent of all that was contracted there: of three firms one has five contracts soon."""
+"""The minimum percentage of the community's contract value, since five contracts alone are common where there are
+few contractors.
+"""
 SPLIT_DAYS = 60
-"""Like contracts of one firm in one community signed within so many days are looked at together."""
+"""The window, in days, within which a contractor's similar contracts in one community are added up."""
 VARIED = 90
-"""Percent of the share over which the council decides (rule pack): variations from there up to it just evade it."""
+"""Variations from this percentage of the council's threshold up to the threshold may be evading it."""
 MUCH = 300
-"""Percent of the same share: so much is worth a look though the council agreed."""
+"""Variations from this percentage of the council's threshold are flagged even if approved."""
 DEARER = 150
-"""Percent of what similar projects paid for one of the thing, by the median."""
+"""The percentage of similar projects' median unit price from which a project is flagged."""
 DEARER_WHOLE = 250
-"""Percent of their whole price, where nothing was counted: of two ramps one is twice as long."""
+"""The higher percentage used for total prices, since similar projects vary in size."""
 SIMILAR = 2
 """How many similar projects a comparison needs."""
 ALIKE = 40
-"""Percent of word pairs two titles of one kind share to be similar (Dice)."""
+"""The minimum Dice coefficient of two titles' bigrams, in percent, to count as similar."""
 PAPER = 40
-"""Percent of a round's votes that came by paper or booth, where there is no other round to compare it with."""
+"""The percentage of paper and booth votes flagged when there is no other round to compare with."""
 PAPER_TIMES = 2
-"""So many times the share of the other rounds."""
+"""The multiple of other rounds' paper share that is flagged."""
 PAPER_VOTES = 20
-"""Votes by paper under which a share says nothing."""
+"""The minimum number of paper votes for the share to be meaningful."""
 ANSWERS = 10
-"""Residents asked under whom a share says nothing."""
+"""The minimum number of answers for the share to be meaningful."""
 POSTING_DAYS = 1
-"""Working days in which a notice should hang on the board."""
+"""The working days within which a notice should be on the board."""
 LAST = timedelta(minutes=60)
-"""Before the end of a window."""
+"""The period before the proposing deadline that counts as last-minute."""
 LAST_STEPS, LAST_SHARE = 20, 50
-"""So many steps, and so many percent of all: everybody is in a hurry at the end."""
+"""The minimum count and percentage of last-minute actions. Both apply, because some rush is normal."""
 SAME_ORIGIN = 10
-"""Accounts opened from one connection without a slip from which it is worth a look: a family has fewer."""
+"""The minimum accounts opened or recovered from one network origin to flag. A family has fewer."""
 ORIGIN_DAYS = timedelta(days=90)
 MOST = 50
-"""Rows shown of one flag."""
+"""The maximum rows displayed per flag."""
 
 
 def near_cap(amount: Money, cap: Money) -> bool:
-    """Whether an amount is from `NEAR_CAP` percent of the cap up to the cap itself."""
+    """Return whether the amount is between `NEAR_CAP` percent of the cap and the cap itself."""
     return amount.fen * 100 >= cap.fen * NEAR_CAP and amount.fen <= cap.fen
 
 
 def percent(amount: Money, whole: Money) -> str:
-    """``98.5``: for showing, rounded down."""
+    """Format `amount` as a percentage of `whole`, rounded down to one decimal, such as ``98.5``."""
     return share(amount.fen, whole.fen)
 
 
 def share(part: int, whole: int) -> str:
-    """The same of plain numbers; ``0.0`` of nothing."""
+    """Format `part` as a percentage of `whole`, rounded down to one decimal; ``0.0`` if `whole` is zero."""
     tenths = part * 1000 // whole if whole else 0
     return f"{tenths // 10}.{tenths % 10}"
 
 
 def same_firm(projects: Iterable[Project]) -> list[Firm]:
-    """Firms with `SAME_FIRM` contracts in one community or more, and most of its money; most contracts first."""
+    """Return contractors with at least `SAME_FIRM` contracts and most of the contract value in a community, most
+    contracts first.
+    """
     alike: dict[tuple[int, str], list[Project]] = defaultdict(list)
     spent: dict[str, int] = defaultdict(int)
     for p in _once(projects):
@@ -98,7 +102,7 @@ def same_firm(projects: Iterable[Project]) -> list[Firm]:
 
 
 def _once(contracts: Iterable[Project]) -> Iterable[Project]:
-    """A firm that signs for the same work again has no further work: its first contract stands for both."""
+    """Return only the first contract for each project and contractor, so that re-signing is not counted twice."""
     first: dict[tuple[str, int | None], Project] = {}
     for p in contracts:
         first.setdefault((p.code, p.firm_id), p)
@@ -106,10 +110,11 @@ def _once(contracts: Iterable[Project]) -> Iterable[Project]:
 
 
 def split(projects: Iterable[Project]) -> list[Split]:
-    """Contracts of one firm in one community within `SPLIT_DAYS`, each under the limit, together over it.
+    """Return groups of one contractor's contracts that may have been split to avoid competitive quotations, largest
+    first.
 
-    Only works of one kind whose titles are like one of them: firms have many small contracts, and a year's are all
-    signed in one season. Those that were compared all the same evade nothing.
+    A group shares a community and kind, has similar titles and was signed within `SPLIT_DAYS`. Each contract is
+    below the threshold and had no competitor; together they reach it.
     """
     alike: dict[tuple[int, str, str], list[Project]] = defaultdict(list)
     for p in _once(projects):
@@ -131,7 +136,9 @@ def split(projects: Iterable[Project]) -> list[Split]:
 
 
 def _split(run: Sequence[Project]) -> Split | None:
-    """Contracts that together reach the limit."""
+    """Return a flag row if two or more contracts together reach the competitive-quotation threshold, otherwise
+    None.
+    """
     limit, total = Money(max(p.compared_from.fen for p in run)), _total(run)
     first, last = run[0], run[-1]
     if len(run) < 2 or total < limit or first.signed_on is None or last.signed_on is None:
@@ -143,7 +150,7 @@ def _split(run: Sequence[Project]) -> Split | None:
 
 
 def _runs(ordered: Sequence[Project]) -> Iterator[Sequence[Project]]:
-    """Every run that fits in `SPLIT_DAYS` and in no longer one, wherever it begins."""
+    """Yield each maximal run of date-ordered contracts signed within `SPLIT_DAYS`."""
     days = [p.signed_on or date.min for p in ordered]
     reached = 0
     for first, day in enumerate(days):
@@ -156,7 +163,7 @@ def _runs(ordered: Sequence[Project]) -> Iterator[Sequence[Project]]:
 
 
 def varied(projects: Iterable[Project]) -> list[Varied]:
-    """Variations from `VARIED` percent of the council's limit up to it, or `MUCH` percent; largest share first."""
+    """Return projects whose variations are just under the council's threshold or far over it, largest share first."""
     found = [
         (p.varied.fen * 1000 // p.contract.fen, p)
         for p in projects
@@ -173,15 +180,22 @@ def varied(projects: Iterable[Project]) -> list[Varied]:
 
 
 def _much_varied(sum_: int, limit: int) -> bool:
+    """Return whether variations are `VARIED` to 100 percent of `limit`, or at least `MUCH` percent.
+
+    `sum_` is pre-multiplied by 100.
+    """
     return limit > 0 and (limit * VARIED <= sum_ <= limit * 100 or sum_ >= limit * MUCH)
 
 
 def dear(projects: Sequence[Project]) -> list[Dear]:
-    """Projects much dearer than the median of at least `SIMILAR` others alike, by one of the thing, else whole."""
+    """Return projects much more expensive than the median of at least `SIMILAR` similar ones, by unit price or else
+    total price.
+    """
     words = _words(projects)
 
     @cache
     def alike(kind: str, title: frozenset[str]) -> list[_Price]:
+        """Return the prices of contracted projects of this kind whose title bigrams resemble `title`."""
         like = (q for q in projects if q.kind == kind and _alike(title, words[q.code]))
         return [(q.code, q.contract.fen, q.unit, q.quantity) for q in like if q.contract]
 
@@ -197,11 +211,14 @@ def dear(projects: Sequence[Project]) -> list[Dear]:
 
 
 _Price = tuple[str, int, str, int | None]
-"""A project's code, its contract in fen, what its work is counted in, and how many."""
+"""A project's code, contract amount in fen, unit and quantity."""
 
 
 def _prices(p: Project, like: Sequence[_Price]) -> tuple[list[int], int]:
-    """What as many would cost at the others' prices, else what they cost whole; and from which percent it is dear."""
+    """Return comparison prices for a project and the percentage from which it is flagged.
+
+    Prices are scaled to its quantity if enough projects share its unit.
+    """
     own, unit, many = p.code, p.unit, p.quantity
     counted = (
         [fen * many // n for code, fen, of, n in like if n and of == unit and code != own] if many else []
@@ -212,20 +229,24 @@ def _prices(p: Project, like: Sequence[_Price]) -> tuple[list[int], int]:
 
 
 def _words(projects: Iterable[Project]) -> dict[str, frozenset[str]]:
+    """Return each project's title bigrams, by project code."""
     return {p.code: frozenset(bigrams(p.title)) for p in projects}
 
 
 def titles_alike(one: str, other: str) -> bool:
-    """Whether two titles speak of the same."""
+    """Return whether two titles are similar, by the Dice coefficient of their bigrams."""
     return _alike(frozenset(bigrams(one)), frozenset(bigrams(other)))
 
 
 def _alike(one: frozenset[str], other: frozenset[str]) -> bool:
+    """Return whether two bigram sets have a Dice coefficient of at least `ALIKE` percent."""
     return 200 * len(one & other) >= ALIKE * (len(one) + len(other)) > 0
 
 
 def apart(projects: Iterable[Project]) -> list[Apart]:
-    """Accepted at the first look, but of at least `ANSWERS` residents too few say solved for the rule pack."""
+    """Return projects that passed acceptance first time but that too few of at least `ANSWERS` residents consider
+    solved.
+    """
     found = [
         (p, p.answers, p.yes)
         for p in projects
@@ -239,7 +260,9 @@ def apart(projects: Iterable[Project]) -> list[Apart]:
 
 
 def paper(rounds: Mapping[str, Mapping[str, int]]) -> list[Paper]:
-    """Rounds (code → channel → votes) with `PAPER_TIMES` the others' share of paper; one alone: `PAPER` percent."""
+    """Return rounds whose paper and booth share is `PAPER_TIMES` that of the others, or `PAPER` percent for a sole
+    round. `rounds` maps code -> channel -> votes.
+    """
     counted = {
         code: (sum(by.values()), by.get("paper", 0) + by.get("booth", 0)) for code, by in rounds.items()
     }
@@ -259,4 +282,5 @@ def paper(rounds: Mapping[str, Mapping[str, int]]) -> list[Paper]:
 
 
 def _total(projects: Iterable[Project]) -> Money:
+    """Return the sum of the projects' contract amounts."""
     return Money(sum(p.contract.fen for p in projects if p.contract))

@@ -1,4 +1,4 @@
-"""Which rows belong to the places audited, and what a flag calls their place."""
+"""SQL helpers that restrict rows to the audited areas."""
 
 from __future__ import annotations
 
@@ -14,30 +14,30 @@ from micro_projects.db.query_cache import get_alias
 
 
 def within(column: ColumnElement[str] | object, paths: Sequence[str]) -> ColumnElement[bool]:
-    """Rows of the places audited."""
+    """Return the SQL condition that a path column is in or below one of the areas."""
     return in_or_below(column, paths)
 
 
 def is_district(paths: Sequence[str]) -> bool:
-    """Whether the district itself is among them, and so everything."""
+    """Return whether the paths include the district itself, and so cover everything."""
     return any(path.count("/") == 1 for path in paths)
 
 
 def subjects(kind: str, paths: Sequence[str], whole: bool) -> ColumnElement[bool]:
-    """Subjects of one kind in the places audited.
+    """Return the SQL condition selecting the areas' subjects of one kind.
 
-    Those of a part are found by their places; those of the `whole` district are met with from the newest back.
+    For part of the district it looks them up by area; for the `whole` district a newest-first scan is faster.
     """
     return within(SubjectRow.path, paths) if whole else SubjectRow.id.in_(subjects_below(kind, paths))
 
 
 def overlapping(column: ColumnElement[str] | object, paths: Sequence[str]) -> ColumnElement[bool]:
-    """Rows of these places, of those below them and of those above."""
+    """Return the SQL condition that a path column is in, below or above one of the areas."""
     return or_(in_or_below(column, paths), *(starts_with(path, column) for path in paths))
 
 
 def place_name() -> ColumnElement[str]:
-    """A community's name, with its code where another has the same: the flags tell places apart by it."""
+    """Return the SQL expression for a community's name, with its code appended if the name is not unique."""
     other = get_alias(Place, "namesake")
     shared = (
         select(other.name).where(other.level == "community").group_by(other.name).having(func.count() > 1)

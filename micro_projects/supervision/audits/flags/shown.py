@@ -1,4 +1,4 @@
-"""The red flags of the desk: each with its words, its columns, and its rows."""
+"""The catalogue of red flags and their evaluation for the auditor's dashboard."""
 
 from __future__ import annotations
 
@@ -158,34 +158,34 @@ CHECKS = (
         (PROJECT, ("answers", N_("回答"), "number"), ("percent", N_("认为已解决的百分比"), "number")),
     ),
 )
-"""Every red flag. A new one is a line here, and one in `looked`."""
+"""All red flags. To add one, add it here and in `looked`."""
 LEFT = ("bank", "hasty")
-"""Flags over money that is no longer there."""
+"""Flags about money that has already been paid out."""
 
 
 @dataclass(frozen=True, slots=True)
 class Flag:
-    """One check with what it found; no row means nothing stood out."""
+    """A red-flag check with the rows it found; no rows means nothing stood out."""
 
     check: Check
     rows: Sequence[Any]
 
     @property
     def is_full(self) -> bool:
-        """Whether there may be more rows than are shown."""
+        """Whether the row limit was reached, so that more may exist."""
         return len(self.rows) >= flag_rules.MOST
 
 
 @dataclass(frozen=True, slots=True)
 class Looked:
-    """The flags, and of what only the newest were looked at: words for so many, and how many."""
+    """All evaluated flags, with (message, limit) for each data set of which only the newest rows were examined."""
 
     flags: list[Flag]
     only_newest: list[tuple[str, int]]
 
 
 def looked(paths: Sequence[str], now: datetime) -> Looked:
-    """The same, and how far back it goes: a fixed number of statements, whatever the number of rows."""
+    """Evaluate every red flag for the areas, using a fixed number of queries."""
     packs, windows = flag_queries.cycles(paths)
     projects, whole, signed = flag_queries.with_contracts(paths, packs)
     money = money_queries.money(paths, now)
@@ -226,18 +226,18 @@ def looked(paths: Sequence[str], now: datetime) -> Looked:
 
 
 def _most_left(flag: Flag) -> int:
-    """The largest sum first of what was paid; everything else stays where it is."""
+    """Return a sort key that puts flags about paid-out money first, largest amount first."""
     return -max((abs(row.amount.fen) for row in flag.rows if flag.check.code in LEFT), default=0)
 
 
 _PAGE = re.compile(r"/(project|proposal|round)s/([^/]+)(?:/payments/([0-9]+))?")
 _PAYMENT = re.compile(r"(.+)-P([0-9]+)")
 _OF_CYCLE = ("-C1", "-D1", "-D2", "-D3", "-E8")
-"""Notices that are filed under their cycle."""
+"""Code suffixes of notices that belong to a cycle rather than a project."""
 
 
 def subject(row: Any) -> dict[str, str]:
-    """What a finding about a row would be about, as its form is asked; nothing where there is no such thing."""
+    """Return the URL arguments that prefill a new finding about a flag row; empty if the row has no subject."""
     if page := _PAGE.match(getattr(row, "url", "")):
         about = {"kind": page[1], "code": page[2]}
         return about | ({"payment": page[3]} if page[3] else {})

@@ -1,4 +1,7 @@
-"""The auditor looks behind a mask, within the scope and term of an audit: journalled, with a reason, and counted."""
+"""Commands that reveal real names and private files to an auditor.
+
+Each use needs a running audit and a reason, and is publicly counted.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,10 @@ from micro_projects.web.access import permit
 
 
 def unmask_person(by: Actor, place: Place, person_id: int, reason: str, now: datetime) -> str:
-    """The real name of somebody shown masked in `place`. The caller found them there."""
+    """Record an unmasking and return the person's real name.
+
+    The caller must have checked that the person belongs to `place`.
+    """
     permit(by, "audit.unmask", place.id, place.path)
     require(reason.strip(), rules.NO_REASON)
     name = require_found(secret(person_id, "name"), rules.NO_PERSON)
@@ -29,7 +35,7 @@ def unmask_person(by: Actor, place: Place, person_id: int, reason: str, now: dat
 
 
 def unmask_file(by: Actor, token: str, reason: str, now: datetime) -> File:
-    """A file that is not public, or withheld and not destroyed."""
+    """Record an unmasking and return a non-public or redacted file. Raises `Refused` if it has been destroyed."""
     row = file(token)
     permit(by, "audit.unmask", row.place_id, row.path)
     require(row.sealed_alt != "", WITHHELD)
@@ -47,6 +53,10 @@ def _note(
     person_id: int | None = None,
     file_id: int | None = None,
 ) -> None:
+    """Store the `Unmasking` row and audit entry.
+
+    Raises `Refused` unless a running audit covers the area and the actor is independent of it.
+    """
     audit = require_found(queries.covering(by, place.path, now), rules.OUT_OF_TERM)
     require_independent(by, place.path)
     db.session.add(

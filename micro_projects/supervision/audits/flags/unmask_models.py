@@ -1,4 +1,4 @@
-"""What an auditor opened that others see masked."""
+"""The database model that records auditors' unmaskings."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class Unmasking(Base):
-    """One look behind a mask: a person's real name, or a file that is not public. Counted publicly."""
+    """One access by an auditor to a real name or a non-public file. The count is public."""
 
     __tablename__ = "unmasking"
     __table_args__ = (
@@ -20,14 +20,16 @@ class Unmasking(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     audit_id: Mapped[int | None] = mapped_column(index=True)
-    """In whose scope and term it was (held by the guard ``unmasking_in_term``); none only of looks taken before
-    audits were opened by name."""
+    """The covering audit, enforced by the ``unmasking_in_term`` trigger.
+
+    None only in rows from before audits were recorded.
+    """
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     person_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
-    """The place of what was opened."""
+    """The area of the person or file."""
     path: Mapped[str]
     reason: Mapped[str]
     """Not public: it may name people."""
