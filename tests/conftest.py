@@ -101,7 +101,10 @@ def _deselect_other_tiers(config: pytest.Config, items: list[pytest.Item]) -> No
     selected = _selected_tier(config)
     kept, dropped = [], []
     for item in items:
-        tier = tiers.choose_tier(tiers.find_folder(item.path), {mark.name for mark in item.iter_markers()})
+        markers = {mark.name for mark in item.iter_markers()}
+        if "browser" in getattr(item, "fixturenames", ()):
+            markers.add("browser")
+        tier = tiers.choose_tier(tiers.find_folder(item.path), markers)
         (kept if selected in (tier, "all") else dropped).append(item)
     config.hook.pytest_deselected(items=dropped)
     items[:] = kept

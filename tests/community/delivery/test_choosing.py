@@ -11,7 +11,7 @@ from makers.visits import Visits
 from micro_projects.community.delivery import adapters, sending
 from micro_projects.community.people import queries as people
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 AT = "/letters/outside"
 
 

@@ -251,7 +251,9 @@ def test_a_page_asks_the_same_however_much_was_said(story: Story, client: Client
             db.session.add(row)
             db.session.flush()
             actions._write(row, 1, f"第{n}条", False, now)
-            actions.conduct_actions.register_contribution("comment", row.id, author.id, proposal.place_id, now)
+            actions.conduct_actions.register_contribution(
+                "comment", row.id, author.id, proposal.place_id, now
+            )
     with counted() as asked:
         page = client.get(here).text
     assert len(asked) == len(none_asked) <= 8

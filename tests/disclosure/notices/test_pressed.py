@@ -19,7 +19,7 @@ from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.walker import Walker
 
-pytestmark = pytest.mark.founded
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
 LAW = "《中华人民共和国个人信息保护法》第四十七条"
 
 

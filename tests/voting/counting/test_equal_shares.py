@@ -31,6 +31,7 @@ def approval(budget: int, costs: dict[str, int], *ballots: str) -> RoundData:
     return RoundData(projects, distinct(Ballot(tuple(b)) for b in ballots), budget)
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("many_ties", [False, True])
 def test_every_rule_funds_what_plain_fractions_fund_in_the_same_order(many_ties: bool) -> None:
     for seed in range(400):
@@ -109,6 +110,7 @@ def test_add1_ends_when_nothing_is_left_that_more_money_could_buy() -> None:
     assert count(replace(data, ballots=()), Rule("mes_add1"), Ties("cost")).winners == ()
 
 
+@pytest.mark.integration
 def test_steps_are_passed_over_only_where_nothing_changes() -> None:
     """Ten thousand small steps end where looking at each would end."""
     data = approval(1000, {"a": 700, "b": 550, "c": 290, "d": 130}, "abc", "ab", "bd", "c", "cd", "a", "d")
