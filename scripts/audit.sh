@@ -1,5 +1,5 @@
 #!/bin/sh
-# Asks whether anything we build on has a known hole. Says what it found, never stops anything.
+# Check the runtime dependencies for known vulnerabilities with pip-audit. Reports them, but never fails.
 set -u
 cd "$(dirname "$0")/.."
 said=$(mktemp)

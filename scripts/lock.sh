@@ -1,6 +1,6 @@
 #!/bin/sh
-# Newer packages: requirements/*.in → hash-locked requirements/*.txt, for every platform, no address inside.
-# Without arguments only what the .in files now ask; `--upgrade` takes the newest of everything.
+# Compile requirements/*.in into hash-locked requirements/*.txt, for all platforms and without index URLs.
+# By default, existing pins change only as the .in files require; `--upgrade` updates everything.
 set -eu
 cd "$(dirname "$0")/../requirements"
 lock() {

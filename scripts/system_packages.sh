@@ -14,7 +14,7 @@ for part in "$@"; do
                 command -v google-chrome >/dev/null 2>&1 ||
                 [ -x "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" ] ||
                 if grep -q "^ID=debian" /etc/os-release 2>/dev/null; then
-                    wanted="$wanted chromium-headless-shell" # opens a page at a third of the cost
+                    wanted="$wanted chromium-headless-shell" # uses a third of full Chromium's resources per page
                 else
                     wanted="$wanted chromium"
                 fi
@@ -31,7 +31,7 @@ for part in "$@"; do
             ;;
         nginx)
             command -v nginx >/dev/null 2>&1 || [ -x /usr/sbin/nginx ] || wanted="$wanted nginx-light"
-            # The machines behind it each get a network of their own.
+            # The tests put each upstream server in its own network namespace.
             [ "$(uname)" != Linux ] || command -v ip >/dev/null 2>&1 || wanted="$wanted iproute2"
             ;;
         venv)
@@ -71,7 +71,7 @@ fi
 echo "Installing Debian packages for the tests:$wanted …"
 case "$wanted" in
     *postgresql*)
-        # The tests start servers of their own; the packages need not start any too.
+        # The tests start their own servers, so the package need not create a cluster.
         mkdir -p /etc/postgresql-common
         [ -e /etc/postgresql-common/createcluster.conf ] ||
             echo "create_main_cluster = false" >/etc/postgresql-common/createcluster.conf

@@ -134,7 +134,7 @@ def serve() -> None:
 
 
 @cli.command()
-@click.option("--until", metavar="TIME", help="Move a demo on to TIME (ISO with zone); not in production.")
+@click.option("--until", metavar="TIME", help="Advance a demo to TIME (ISO, with zone); not in production.")
 def tick(until: str | None) -> None:
     """Run pending scheduled jobs once."""
     from micro_projects.community.people.checks import require_own_key
@@ -160,7 +160,7 @@ def tick(until: str | None) -> None:
 
 @cli.command()
 @click.option(
-    "--right", is_flag=True, help="You compared: the machine's clock is right as it is now. Go on by it."
+    "--right", is_flag=True, help="Confirm that the system clock is correct, and allow writes again."
 )
 def clock(right: bool) -> None:
     """Show the server's time; exit 1 while writes are blocked by a clock jump."""
@@ -182,9 +182,7 @@ def clock(right: bool) -> None:
 
 @cli.command()
 @click.option("--json", "as_json", is_flag=True, help="Print the findings as JSON.")
-@click.option(
-    "--files", is_flag=True, help="Read every stored file and compare it with its hash; takes long."
-)
+@click.option("--files", is_flag=True, help="Also verify the hash of every stored file (slow).")
 def doctor(as_json: bool, files: bool = False) -> None:
     """Check the settings, schema, ledger, public log and data invariants; exit 1 on findings."""
     from micro_projects.ops.doctor import examine
@@ -203,10 +201,10 @@ def doctor(as_json: bool, files: bool = False) -> None:
 @cli.command("read")
 @click.argument("kind", type=click.Choice("roll accounts calendar bank ballots map prices round".split()))
 @click.argument("file", type=click.File("rb"))
-@click.option("--json", "as_json", is_flag=True, help="Print rows, notes and faults as JSON.")
-@click.option("--opening", metavar="YUAN", help="A statement's opening balance, where the file has none.")
-@click.option("--closing", metavar="YUAN", help="Its closing balance.")
-@click.option("--account", default="", metavar="NUMBER", help="Whose statement it must be.")
+@click.option("--json", "as_json", is_flag=True, help="Print rows, notes and errors as JSON.")
+@click.option("--opening", metavar="YUAN", help="A bank statement's opening balance, if the file has none.")
+@click.option("--closing", metavar="YUAN", help="A bank statement's closing balance, if the file has none.")
+@click.option("--account", default="", metavar="NUMBER", help="The account a bank statement must belong to.")
 def read_file(
     kind: str, file: IO[bytes], as_json: bool, opening: str | None, closing: str | None, account: str
 ) -> None:

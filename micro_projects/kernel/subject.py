@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 
 class Subject(NamedTuple):
-    """`kind` is a word of docs/reference/glossary.md (``proposal``, ``project`` …), `id` the row's key."""
+    """A reference to a record: its kind (``proposal``, ``project`` …) and primary key."""
 
     kind: str
     id: int

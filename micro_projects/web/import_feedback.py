@@ -69,7 +69,7 @@ TOLD = click.option(
     "columns",
     multiple=True,
     metavar="HEADING=COLUMN",
-    help="What a heading of the file is, as the sample calls it; nothing behind = leaves the column out.",
+    help="Map a heading in the file to a template column; an empty COLUMN ignores it. Repeatable.",
 )
 
 

@@ -54,8 +54,8 @@ def roll() -> None:
 
 @roll.command("import")
 @_FILE
-@click.option("--community", required=True, metavar="PLACE", help="Whose roll: name or code.")
-@click.option("--whole", is_flag=True, help="The file is the whole roll: who is not in it leaves.")
+@click.option("--community", required=True, metavar="PLACE", help="The community's name or code.")
+@click.option("--whole", is_flag=True, help="Remove residents who are not in the file.")
 @TOLD
 def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str]) -> None:
     """Import a resident roll from FILE (XLSX, CSV). If any row is invalid, list the errors and import nothing."""
@@ -108,7 +108,7 @@ _SLIPS = click.option(
     "--slips",
     type=click.Path(dir_okay=False, writable=True, path_type=Path),
     metavar="FILE.pdf",
-    help="Print a slip for each new account there, instead of passwords.",
+    help="Write activation slips for new accounts to this file instead of printing passwords.",
 )
 
 

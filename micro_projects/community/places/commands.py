@@ -31,10 +31,10 @@ def calendar() -> None:
 @calendar.command("import")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option(
-    "--whole-years", is_flag=True, help="The file's years have no other special days than it names."
+    "--whole-years", is_flag=True, help="Replace the file's years entirely, not just the days it lists."
 )
-@click.option("--check", is_flag=True, help="Only say what would change.")
-@click.option("--year", type=click.IntRange(2020, 2199), help="The notice's year, if its text names none.")
+@click.option("--check", is_flag=True, help="Show the changes without saving them.")
+@click.option("--year", type=click.IntRange(2020, 2199), help="The notice's year, if its text omits it.")
 @said.TOLD
 def import_calendar(
     file: Path, whole_years: bool, check: bool, columns: Sequence[str], year: int | None = None
