@@ -1,8 +1,7 @@
-"""Run every benchmark, or those named, and write their sections of benchmarks/output.md.
+"""Run all benchmarks, or those named, and write their sections of benchmarks/output.md.
 
-They are to take less than 20 minutes on two cores: modules are compiled once, the year and the founding that several
-stand on are played once, long ones are shorter, and of those that need one core two run at a time. One that is named
-runs alone and whole, or with the numbers after its name.
+A full run aims at under 20 minutes on two cores: it shares seeded data, shortens long benchmarks and runs
+single-core ones in pairs. A named benchmark runs alone at full length, or with the numbers given after its name.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ PARTS = (
     "page_comparison",
     "page_timer",
 )
-"""What benchmarks are made of."""
+"""Helper modules in the benchmarks folder that are not benchmarks themselves."""
 SHORTER = {
     "ballots": ("9",),
     "counting": ("--quick",),
@@ -45,16 +44,16 @@ SHORTER = {
     "roll": ("--quick",),
     "watchers": ("15",),
 }
-"""Arguments with which long ones still mean something."""
+"""Arguments that shorten long benchmarks in a full run."""
 WHOLE = "*district.py 100,"
-"""A section that only its own long run writes anew: a short one says less."""
+"""Marks a section from a full-length run, which a shortened run must not replace."""
 BY_NAME = ("large_acts_postgresql",)
-"""Those for which there is no time among the others."""
+"""Benchmarks that run only when named."""
 LANES = (
     ("acts", "evidence", "pages", "prices", "sheets", "similar", "voting_page", "verify", "memory"),
     ("counting", "explaining", "grouping", "large_acts", "roll", "tick", "tables"),
 )
-"""Two rows of about one length: those that keep one core busy, then two that measure no waiting. Others run alone."""
+"""Two sequences of similar length that run in parallel. Other benchmarks run alone."""
 PLAYED = (
     "sqlite-template_*",
     "template_*",
@@ -63,11 +62,14 @@ PLAYED = (
     "year-*",
     "founded-sqlite",
 )
-"""What `tests/support` keeps of the year in a run's folder."""
+"""Patterns of the seeded data that `tests/support` caches in a run's folder."""
 
 
 def main(wanted: list[str]) -> None:
-    """One section per benchmark; one that breaks says so and the next goes on. The others' sections stay."""
+    """Run the chosen benchmarks and update their sections of the output file.
+
+    A failure is recorded and the run continues.
+    """
     sys.path[:0] = map(str, (FOLDER, ROOT / "tests"))
     from machine import describe
     from support import rundir
@@ -81,6 +83,7 @@ def main(wanted: list[str]) -> None:
     lanes = () if wanted or (os.cpu_count() or 1) < len(LANES) else LANES
 
     def in_turn(some: Iterable[str], played: Path, how: str = "") -> None:
+        """Run the given benchmarks one after another and store their sections."""
         played.mkdir(exist_ok=True)
         for name in some:
             given = numbers if wanted else SHORTER.get(name, ())
@@ -102,13 +105,13 @@ def main(wanted: list[str]) -> None:
 
 
 def _known(text: str) -> dict[str, str]:
-    """The sections that stand, by the benchmark that each ends with."""
+    """Split the existing output into sections, keyed by benchmark name."""
     sections = (f"## {section.strip()}" for section in text.split("\n## ")[1:])
     return {found[1]: one for one in sections if (found := re.search(r"^\*(\w+)\.py\b", one, re.MULTILINE))}
 
 
 def _section(path: Path, played: Path, given: tuple[str, ...]) -> list[str]:
-    """Its heading and what it said."""
+    """Run one benchmark in a subprocess and return its Markdown heading and output."""
     told = ast.get_docstring(ast.parse(path.read_text(encoding="utf-8"))) or path.stem
     print(f"{path.stem} …", flush=True)
     paths = os.pathsep.join(map(str, (ROOT, FOLDER, ROOT / "tests")))
@@ -127,17 +130,19 @@ def _section(path: Path, played: Path, given: tuple[str, ...]) -> list[str]:
 
 
 def one(played: Path, path: str) -> None:
-    """Run a benchmark, in whose folder lies what others played before; what it plays itself is kept for the next."""
+    """Run one benchmark in this process, sharing seeded data with others through the folder `played`."""
     from support import rundir
 
     make, remove = rundir.make, rundir.remove
 
     def furnished(*, on_disk: bool = False) -> Path:
+        """Create a run folder prefilled with the shared seeded data."""
         folder = make(on_disk=on_disk)
         _copy(played.iterdir(), folder)
         return folder
 
     def cleared(folder: Path) -> None:
+        """Save newly seeded data for later benchmarks, then remove the run folder."""
         if any(not (played / done.name).exists() for done in folder.glob("sqlite-template_*.done")):
             _copy((found for pattern in PLAYED for found in folder.glob(pattern)), played)
         remove(folder)
@@ -147,6 +152,7 @@ def one(played: Path, path: str) -> None:
 
 
 def _copy(paths: Iterable[Path], folder: Path) -> None:
+    """Copy files and directories into `folder`."""
     for path in paths:
         if path.is_dir():
             shutil.copytree(path, folder / path.name, dirs_exist_ok=True)

@@ -1,6 +1,8 @@
 """Generate docs/reference/disclosures.md and its pages from each package's ``disclosures.KINDS``.
 
-.venv/bin/python scripts/disclosures.py          writes them; a test keeps them equal
+Usage: .venv/bin/python scripts/disclosures.py
+
+A test checks that the generated files are up to date.
 """
 
 from __future__ import annotations
@@ -38,11 +40,11 @@ in force are in each cycle's C1 notice. In the schemas, amounts are in fen and t
 | PDF | `/disclosures/<log>/<index>.pdf`; for a notice also `/notices/<code>.pdf` |
 """
 LIMITS = {"convene_days": "days"}
-"""Pack keys that count calendar days."""
+"""Cycle rule keys measured in calendar days rather than working days."""
 
 
 def limit(key: str) -> str:
-    """A time limit of the default pack with its ground."""
+    """Describe the default time limit of a cycle rule key and its source, in Markdown."""
     from micro_projects.cycles.pack import SOURCE, Pack
 
     name, _, kind = key.partition(".")
@@ -52,7 +54,7 @@ def limit(key: str) -> str:
 
 
 def english() -> dict[str, str]:
-    """Every message in English, but for those with a context: a button's words name no disclosure."""
+    """Return the English translation of every message that has no context, by message id."""
     from babel.messages.pofile import read_po
 
     said: dict[str, str] = {}
@@ -64,7 +66,7 @@ def english() -> dict[str, str]:
 
 
 def pages() -> dict[Path, str]:
-    """Every page with its text: the index, and one for each package."""
+    """Return the generated Markdown by path: the index and one page per package."""
     from micro_projects.registry import modules, package_of
 
     said, made, index = english(), {}, HEAD
@@ -77,7 +79,7 @@ def pages() -> dict[Path, str]:
 
 
 def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterator[str]:
-    """A few lines for each kind."""
+    """Yield the Markdown list item for each kind of log entry."""
     for kind in kinds:
         until = f" · {limit(kind.days)}" if kind.days else ""
         yield f"- [`{kind.code}`](../../schemas/{kind.code}.json) **{kind.name}** · {said.get(kind.name, '')}\n"
@@ -86,7 +88,7 @@ def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterato
 
 
 def schemas() -> dict[Path, str]:
-    """The schemas that hold a proposal's text, with every field it has."""
+    """Return, by path, the JSON schemas that contain proposal text, updated to include every text field."""
     from micro_projects.proposals.proposal.text_fields import SAID
 
     english_, made = english(), {}
@@ -101,7 +103,7 @@ def schemas() -> dict[Path, str]:
 
 
 def texts(schema: Any) -> Iterator[dict[str, Any]]:
-    """The properties of each proposal's text in a schema."""
+    """Yield the ``properties`` of each proposal text object nested in a JSON schema."""
     if isinstance(schema, dict) and {"problem", "wish", "estimate"} <= schema.get("properties", {}).keys():
         yield schema["properties"]
     for inner in schema.values() if isinstance(schema, dict) else schema if isinstance(schema, list) else ():

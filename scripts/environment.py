@@ -1,7 +1,7 @@
-"""Make .venv from a hash-locked list, once per lock: ``python3 scripts/environment.py run|test|docs``.
+"""Create .venv from a hash-locked requirements file: ``python3 scripts/environment.py run|test|docs``.
 
-A stamp keyed on the lock, the interpreter and the folder makes the next start instant. Packages come from
-wherever this machine's pip is set to look; every file's hash must be in the lock.
+A stamp keyed on the lock file, interpreter and folder skips repeated installs. Packages come from pip's configured
+index.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ exec "$root/.venv/bin/python" "$root/scripts/console.py" "$@"
 
 
 def main(which: str) -> None:
-    """Install `which` list unless its stamp says that it is there."""
+    """Install the requirements file `which` into .venv unless its stamp is current."""
     if sys.version_info < (3, 11):  # noqa: UP036 - this is where a machine learns it
         sys.exit(f"Python 3.11 or newer is needed; python3 is {sys.version.split()[0]}.")
     lock = ROOT / "requirements" / f"{which}.txt"
@@ -38,7 +38,7 @@ def main(which: str) -> None:
         pip += [
             "--no-deps",
             "--no-compile",
-        ]  # the lock is whole; what is used is compiled when it is first loaded
+        ]  # the lock lists all dependencies; modules compile on first import
         if subprocess.run([*pip, "--require-hashes", "-r", lock], check=False).returncode:
             sys.exit(f"{lock.name} could not be installed; what pip said is above. Nothing else was changed.")
         _write_wrapper()
@@ -48,6 +48,7 @@ def main(which: str) -> None:
 
 
 def _make_venv(interpreter: Path) -> None:
+    """Create .venv with `interpreter`, unless a working one of the same version exists."""
     if PYTHON.exists() and _version(PYTHON, "pip") == _version(interpreter, "venv"):
         return
     print("Making .venv …", flush=True)
@@ -59,13 +60,15 @@ def _make_venv(interpreter: Path) -> None:
 
 
 def _interpreter() -> Path:
-    """The one that runs this, or the system's of the same release: distributions compile theirs for speed."""
+    """Return the system Python if it is the same release as this one, since distribution builds are faster;
+    otherwise this one.
+    """
     release = f"{sys.version_info.major}.{sys.version_info.minor}."
     return SYSTEM if _version(SYSTEM, "ensurepip, venv").startswith(release) else Path(sys.executable)
 
 
 def _version(python: Path, needs: str) -> str:
-    """What it calls itself; nothing when it is not there or lacks a module."""
+    """Return an interpreter's version string, or an empty string if it is missing or cannot import `needs`."""
     asked = [python, "-c", f"import {needs}, sys; print(sys.version)"]
     try:
         return subprocess.run(asked, capture_output=True, text=True, check=False).stdout.strip()
@@ -74,6 +77,7 @@ def _version(python: Path, needs: str) -> str:
 
 
 def _write_wrapper() -> None:
+    """Write the executable ``.venv/bin/micro-projects`` wrapper script."""
     wrapper = VENV / "bin" / "micro-projects"
     wrapper.write_text(WRAPPER, encoding="utf-8")
     wrapper.chmod(0o755)

@@ -1,7 +1,7 @@
-"""Write the next migration: ``.venv/bin/python scripts/migration.py add_something``.
+"""Generate the next migration: ``.venv/bin/python scripts/migration.py add_something``.
 
-The newest schema is built by the migrations so far, compared with the models (guards included), and the
-difference written to migrations/versions/. Read it before you commit it.
+It applies the existing migrations, compares the result with the models (triggers included) and writes the
+difference to migrations/versions/. Review it before committing.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from micro_projects.ops import migrations  # noqa: E402
 
 
 def main(slug: str) -> None:
-    """Write it and say where."""
+    """Write a new migration named `slug` and print its path."""
     registry.load_models()
     with tempfile.TemporaryDirectory() as folder:
         engine = create_engine(f"sqlite:///{folder}/before.sqlite3")

@@ -12,6 +12,6 @@ class Dependencies(MetadataHookInterface):
     """Called by hatchling, which builds the wheel."""
 
     def update(self, metadata: dict[str, Any]) -> None:
-        """Fill in the dependencies."""
+        """Set the wheel's dependencies from requirements/run.in."""
         lines = (Path(self.root) / "requirements" / "run.in").read_text(encoding="utf-8").splitlines()
         metadata["dependencies"] = [wanted for line in lines if (wanted := line.partition("#")[0].strip())]

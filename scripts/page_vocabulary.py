@@ -21,6 +21,7 @@ from micro_projects.verification.verifying.readable.vocabulary import FILE, load
 
 
 def main() -> None:
+    """Append any changed labels to the vocabulary file as a new revision."""
     with tempfile.TemporaryDirectory() as home:
         create_app(from_environment({"MICRO_PROJECTS_HOME": home}))  # registers every kind and code
     changes = find_changes()

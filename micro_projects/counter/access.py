@@ -1,4 +1,4 @@
-"""Who serves at the counter. What they do there is permitted act by act."""
+"""Permission to use the service counter. Each action taken there has its own permission."""
 
 from micro_projects.web.access import role
 

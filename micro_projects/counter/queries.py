@@ -1,4 +1,4 @@
-"""What is open in a community now and may be done for one resident: each one statement."""
+"""Queries for what is currently open to a resident at the counter."""
 
 from __future__ import annotations
 
@@ -25,28 +25,29 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import ZONE
 
 MOST = 12
-"""Of each kind so many stand open on a page for somebody who waits; the rest is folded."""
+"""Items per group shown expanded; the rest are collapsed."""
 LISTED = 100
-"""Of each kind so many are on the page at all; one more is read, to know whether to say so."""
+"""Items per group on the page; one more is loaded to detect truncation."""
 ASKED_FOR = 1000
-"""So many notices and projects, when more are asked for: the search would not bring the resident along."""
+"""The limit for notices and projects when more are requested; site search would lose the resident."""
 
 
 class Year(NamedTuple):
-    """An open cycle, and when proposals are collected in it."""
+    """An open cycle with its proposal phase."""
 
     cycle: Cycle
     proposing: Phase
 
 
 def open_year(place_id: int, now: datetime) -> Year | None:
-    """A community's open cycle, if there is one; of two, that which asks for ideas."""
+    """Return the community's open cycle, preferring one that is collecting proposals, or None."""
     row = db.session.execute(*_open_year(place_id, now)).first()
     return Year(row[0], row[1]) if row else None
 
 
 @built_once
 def _open_year(place_id: int, now: datetime) -> Select[Cycle, Phase]:
+    """Build the query for a community's open cycle and its proposal phase."""
     return (
         select(Cycle, Phase)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
@@ -58,7 +59,9 @@ def _open_year(place_id: int, now: datetime) -> Select[Cycle, Phase]:
 
 
 def proposals(entry: RollEntry) -> Sequence[Proposal]:
-    """This resident's drafts, this year's own and what lapsed; then those to second, the nearest to enough first."""
+    """Return the resident's own drafts and current or lapsed proposals, then those they can second, most seconded
+    first.
+    """
     own, seconded = Proposal.author_id == entry.person_id, seconding_queries.seconded_by(entry.id)
     this_year = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
     query = (
@@ -79,37 +82,39 @@ def proposals(entry: RollEntry) -> Sequence[Proposal]:
 
 
 def seeking_seconds(place_id: int) -> Sequence[Proposal]:
-    """The proposals of a community whose sheets may come in."""
+    """Return a community's proposals that are collecting seconds."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, SubjectRow.kind == Proposal.KIND)
     return db.session.scalars(query.where(Proposal.state == "submitted").order_by(Proposal.number)).all()
 
 
 def offices(person_id: int, now: datetime) -> tuple[str, ...]:
-    """The paths of the places where somebody holds a role, or is about to."""
+    """Return the area paths where a person holds a current or future role."""
     return tuple(db.session.scalars(*_offices(person_id, now.astimezone(ZONE).date())))
 
 
 @built_once
 def _offices(person_id: int, today: date) -> Select[str]:
+    """Build the query for the area paths of a person's unexpired roles."""
     query = select(Place.path).join(RoleHolding, RoleHolding.place_id == Place.id)
     not_over = or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > today)
     return query.where(RoleHolding.person_id == person_id, not_over)
 
 
 def notices(paths: Sequence[str], now: datetime, limit: int) -> Sequence[Notice]:
-    """Notices of a community and of what lies above it to which one may still object, the first to end first."""
+    """Return the notices in these areas that are open to objections, earliest end first."""
     return db.session.scalars(*_notices(list(paths), now, limit)).all()
 
 
 @built_once
 def _notices(paths: Sequence[str], now: datetime, limit: int) -> Select[Notice]:
+    """Build the query for running notices in these areas."""
     query = select(Notice).where(Notice.path.in_(paths), Notice.ends_at > now, Notice.posted_at <= now)
     return query.order_by(Notice.ends_at, Notice.id).limit(limit)
 
 
 def open_rounds(place_id: int, now: datetime) -> dict[Round, list[int]]:
-    """A community's open rounds, newest first, each with the booths where somebody can be checked in now."""
+    """Return a community's open voting rounds, newest first, each with the numbers of its currently staffed booths."""
     booths: dict[Round, list[int]] = {}
     for round_, number in db.session.execute(*_open_rounds(place_id, now)):
         booths.setdefault(round_, []).extend([number] if number else [])
@@ -118,6 +123,7 @@ def open_rounds(place_id: int, now: datetime) -> dict[Round, list[int]]:
 
 @built_once
 def _open_rounds(place_id: int, now: datetime) -> Select[Round, int]:
+    """Build the query for a community's open rounds with their staffed booths."""
     staffed = and_(BoothShift.closed_at.is_(None), BoothShift.starts_at <= now, BoothShift.ends_at > now)
     return (
         select(Round, BoothShift.number)
@@ -129,7 +135,7 @@ def _open_rounds(place_id: int, now: datetime) -> Select[Round, int]:
 
 
 def entry_of_slip(code: str, place_id: int) -> str:
-    """Whose activation slip it is: the code of their entry on this roll; empty when it is nobody's here."""
+    """Return the roll entry code of an activation slip's owner in this community, or an empty string."""
     slip = slips.typed(code)
     if slip is None:
         return ""
@@ -140,21 +146,21 @@ def entry_of_slip(code: str, place_id: int) -> str:
 
 
 class Thing(NamedTuple):
-    """What a typed code stands for."""
+    """The kind and URL of the record that a typed code identifies."""
 
     kind: str
     url: str
 
 
 def notice_at(log: str, index: int) -> str | None:
-    """The code of the notice that is this entry of a log, as the square code on its sheet names it."""
+    """Return the code of the notice at this index of a log, as referenced by its QR code, or None."""
     query = select(Notice.code).join(Log, Log.id == Notice.log_id)
     return db.session.scalar(query.where(Log.code == log, Notice.log_index == index))
 
 
 def thing(code: str) -> Thing | None:
-    """A proposal, project, round … or a notice, by the code that stands on paper; a project before its proposal."""
-    kinds = letter_hooks.describe_subjects.kinds()  # the index of codes begins with the kind
+    """Return the kind and URL of the subject or notice with this code, or None. A project wins over its proposal."""
+    kinds = letter_hooks.describe_subjects.kinds()  # the index on codes starts with the kind
     query = select(SubjectRow.id, SubjectRow.kind).where(SubjectRow.kind.in_(kinds), SubjectRow.code == code)
     row = db.session.execute(query.order_by(SubjectRow.kind)).first()
     if row is not None:

@@ -1,4 +1,4 @@
-"""What was typed or scanned at the counter, before anything is looked up: pure."""
+"""Pure parsing of text typed or scanned at the counter."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.text import clean_line, normalize_width
 
 LETTER_CODE, SLIP_CODE = 18, 12
-"""How long the code of a voting letter is, and that of an activation slip."""
+"""Lengths of a voting letter's code and an activation slip's code."""
 MOST_LINES = 60
-"""Names on one sheet."""
+"""Maximum number of names per signature sheet."""
 
 NOBODY_TICKED = Refusal(
     "nobody_ticked", N_("没有选中任何人，一个附议也没有登记。"), N_("请勾选签了名的居民，再登记。"), 422
@@ -37,31 +37,36 @@ TOO_MANY_LINES = Refusal(
 _OF_SUBJECT = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}?-2[01]\d\d((?:-[A-Z0-9.]+)*)", re.IGNORECASE)
 """The code of a proposal, project, round or notice, as it stands on paper: ``FT-LH-2026-001``."""
 _WITHOUT_YEAR = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}-[A-Z]\d+(?:-\d+)?", re.IGNORECASE)
-"""That of a matter, a need or whatever else a place counts through the years: ``FT-LH-M7``."""
+"""A code without a year, as of a service request or need: ``FT-LH-M7``."""
 
 
 class Scanned(NamedTuple):
-    """What it is: a ``path`` of ours, a voting ``letter``, an activation ``slip``, the code of a ``subject``, or
-    ``words`` to find somebody by."""
+    """Classified counter input.
+
+    `kind` is ``path``, ``letter`` (voting code), ``slip`` (activation code), ``subject`` or ``words``.
+    """
 
     kind: str
     value: str
 
 
 def scanned(typed: str) -> Scanned:
-    """A square code gives an address; the code of a letter or a slip stands in it behind the ``#``."""
+    """Classify typed or scanned input.
+
+    A QR code yields a URL, whose fragment may hold a voting or activation code.
+    """
     said = clean_line(typed)
     if re.match(r"https?://", said, re.IGNORECASE):
         try:
             address = urlsplit(said)
-        except ValueError:  # a square code that was read badly
+        except ValueError:  # a badly scanned QR code
             return Scanned("words", said)
         behind = scanned(address.fragment.rpartition("=")[2])
         if behind.kind in ("letter", "slip"):
             return behind
         return Scanned("path", address.path + (f"?{address.query}" if address.query else ""))
     code, subject = base32.normalize_code(said), _OF_SUBJECT.fullmatch(normalize_width(said))
-    goes_on = subject and subject[1]  # behind its year: no slip does, though its last sign may fit by chance
+    goes_on = subject and subject[1]  # a suffix after the year rules out a slip, even if the checksum fits
     if not (goes_on or code[:-1].isdigit()):  # an identity number may end in X
         if base32.is_valid_code(code, LETTER_CODE):
             return Scanned("letter", said)
@@ -73,5 +78,5 @@ def scanned(typed: str) -> Scanned:
 
 
 def names(typed: str) -> list[str]:
-    """The lines of a sheet, as they were typed one below the other."""
+    """Split the text of a signature sheet into cleaned, non-empty names."""
     return [one for one in (clean_line(each) for each in re.split(r"[\n\r;；、]", typed)) if one]

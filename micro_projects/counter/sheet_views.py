@@ -1,4 +1,4 @@
-"""A signed sheet of seconds: names typed one below the other, looked up at once, ticked, entered in one act."""
+"""Views for entering a paper signature sheet of seconds in one transaction."""
 
 from __future__ import annotations
 
@@ -29,20 +29,22 @@ from micro_projects.web.transactions import begin_form_write
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """A name on the sheet, who it may be, and why it does not count: ``none``, ``short``, ``twice``, ``already``,
-    ``author``; empty when it does."""
+    """A name on the sheet with its matches.
+
+    `why` is ``none``, ``short``, ``twice``, ``already`` or ``author``; empty if it counts.
+    """
 
     typed: str
     hits: Sequence[Hit]
     why: str = ""
     alone: bool = True
-    """Nobody else fits the line, not even somebody who may not second."""
+    """Whether exactly one resident matches, counting those who may not second."""
 
 
 @bp.get("/c/<place>/counter/seconds")
 @allow("counter.serve")
 def sheets(place: str) -> Any:
-    """Which proposal the sheet is for."""
+    """List the proposals for which a signature sheet can be entered."""
     community = _worked_in(place)
     open_ = queries.seeking_seconds(community.id)
     return render_template("counter/sheets.html", place=community, proposals=open_)
@@ -51,17 +53,19 @@ def sheets(place: str) -> Any:
 @bp.get("/c/<place>/counter/seconds/<code>")
 @allow("counter.serve")
 def sheet(place: str, code: str) -> Any:
-    """The names on the sheet, to be typed."""
+    """Show the form for typing the names on a proposal's signature sheet."""
     return _page(*_of(place, code), "")
 
 
 def _worked_in(place: str) -> Place:
+    """Return the community with this code. Raises `Refused` unless the user is a worker there."""
     community = kept_by_me(place)
     require(is_worker(get_actor(), community.path), NOT_ALLOWED)
     return community
 
 
 def _of(place: str, code: str) -> tuple[Place, Proposal]:
+    """Return the worker's community and its proposal with this code, or raise `Refused`."""
     community, proposal = _worked_in(place), proposals.by_code(code)
     require(proposal.place_id == community.id, NO_PROPOSAL)
     return community, proposal
@@ -74,6 +78,7 @@ def _page(
     read: Sequence[Line] = (),
     refused: Refused | None = None,
 ) -> Any:
+    """Render the signature sheet page with lookup results; return it with its HTTP status."""
     record_version(proposal.version)
     page = render_template(
         "counter/sheet.html",
@@ -91,7 +96,7 @@ def _page(
 @bp.post("/c/<place>/counter/seconds/<code>")
 @allow("proposal.second")
 def sheet_post(place: str, code: str) -> Any:
-    """Look the names up; or enter those that are ticked, all in one act."""
+    """Look up the typed names, or record seconds for the ticked residents in one transaction."""
     community, proposal = _of(place, code)
     typed, ticked = request.form.get("names", "")[:6000], request.form.getlist("entry")
     read: Sequence[Line] = ()
@@ -114,6 +119,7 @@ def sheet_post(place: str, code: str) -> Any:
 
 
 def _read(proposal: Proposal, found: Sequence[Found]) -> list[Line]:
+    """Turn roll search results into sheet lines with eligible matches and the reason a name does not count."""
     there = seconding_queries.seconding(proposal.id, [hit.entry.id for one in found for hit in one.hits])
     seen: set[int] = set()
     read = []
@@ -127,6 +133,7 @@ def _read(proposal: Proposal, found: Sequence[Found]) -> list[Line]:
 
 
 def _why_not(proposal: Proposal, found: Found, only: Hit | None, there: set[int], seen: set[int]) -> str:
+    """Return the code for why a name on the sheet does not count, or an empty string."""
     if not found.hits:
         return "short" if found.too_short else "none"
     if only is None:

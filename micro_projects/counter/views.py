@@ -1,4 +1,4 @@
-"""The counter's pages: one field for whatever was brought, then what can be done for that person now."""
+"""Counter views: one search field, then the actions available for the resident found."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _SERVE = frozenset({"worker", "admin"})
 @bp.get("/counter")
 @allow("counter.serve")
 def start() -> Any:
-    """To the counter of the community where somebody works; a choice where there are several."""
+    """Redirect to the user's counter, or offer a choice if they serve several communities."""
     mine = communities(get_actor())
     if len(mine) == 1:
         return redirect(url_for("counter.counter", place=mine[0].code), 303)
@@ -42,7 +42,7 @@ def start() -> Any:
 
 
 def communities(who: Actor) -> list[Any]:
-    """The communities whose residents somebody serves."""
+    """Return the communities whose counter the actor may staff."""
     paths = [one.path for one in who.holdings if one.role in _SERVE]
     return [place for place in places.communities() if any(place.path.startswith(path) for path in paths)]
 
@@ -50,11 +50,12 @@ def communities(who: Actor) -> list[Any]:
 @bp.get("/c/<place>/counter")
 @allow("counter.serve")
 def counter(place: str) -> Any:
-    """The field, and nothing else to choose."""
+    """Show the counter's search field."""
     return _asking(place)
 
 
 def _asking(place: str, typed: str = "", **shown: Any) -> str:
+    """Render the counter's search page with any results or errors."""
     community = kept_by_me(place)
     works = is_worker(get_actor(), community.path)
     return render_template("counter/counter.html", place=community, typed=typed, works=works, **shown)
@@ -63,7 +64,10 @@ def _asking(place: str, typed: str = "", **shown: Any) -> str:
 @bp.post("/c/<place>/counter")
 @allow("counter.serve")
 def brought(place: str) -> Any:
-    """What was typed or scanned, and straight to what it is. It stands in no address and no log."""
+    """Redirect typed or scanned input to its resident, ballot or page.
+
+    A POST, so the input stays out of URLs and logs.
+    """
     community = kept_by_me(place)
     scanned = rules.scanned(request.form.get("q", "")[:400])
     if scanned.kind == "letter":
@@ -81,11 +85,12 @@ def brought(place: str) -> Any:
 
 
 def _to(place: str, code: str) -> Any:
+    """Redirect to the counter page of the resident with this roll code."""
     return redirect(url_for("counter.person", place=place, code=code), 303)
 
 
 def _letter(place: str, typed: str) -> Any:
-    """The ballot of a voting letter, for the voter beside the worker."""
+    """Open the ballot for a voting letter's code, or show the counter page with the error."""
     try:
         letter = code_typing.letter(typed, request.remote_addr or "")
     except Refused as refused:
@@ -94,7 +99,9 @@ def _letter(place: str, typed: str) -> Any:
 
 
 def _inside(path: str, community: Place) -> str:
-    """A page of ours: a notice for its square code; a proposal's sheet of seconds while it seeks them."""
+    """Map a scanned path to a safe local URL: a notice for its QR code, or the signature sheet for a proposal
+    seeking seconds.
+    """
     place = community.code
     path = same_site(path, url_for("counter.counter", place=place))
     try:
@@ -114,11 +121,12 @@ def _inside(path: str, community: Place) -> str:
 @bp.get("/c/<place>/counter/<code>")
 @allow("counter.serve")
 def person(place: str, code: str) -> Any:
-    """One resident: what can be done for them now, each a press away."""
+    """Show the actions available for one resident at the counter."""
     return _person(place, code)
 
 
 def _person(place: str, code: str, refused: Refused | None = None) -> Any:
+    """Render a resident's counter page; return it with its HTTP status."""
     community = kept_by_me(place)
     who = search.listed(community.id, code)
     page = render_template(
@@ -137,12 +145,13 @@ def _person(place: str, code: str, refused: Refused | None = None) -> Any:
 @bp.post("/c/<place>/counter/<code>/second")
 @allow("proposal.second")
 def second(place: str, code: str) -> Any:
-    """Second a proposal for them, and stay with them."""
+    """Second a proposal on a resident's behalf and return to their counter page."""
     community = kept_by_me(place)
     who = search.listed(community.id, code)
     proposal = proposal_queries.by_code(request.form.get("proposal", ""))
 
     def do(at: datetime) -> None:
+        """Record the second unless the proposal's text changed since the page was loaded."""
         require_unchanged(proposal.version)
         proposal_actions.second(get_actor(), proposal, at, entry=who.entry)
 

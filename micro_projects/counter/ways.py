@@ -1,4 +1,4 @@
-"""What can be done for one resident now: each a link or a button that brings them along."""
+"""The links and buttons offered for a resident at the counter."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from micro_projects.web.optimistic_lock import SHOWN, hash_version
 
 @dataclass(frozen=True, slots=True)
 class Way:
-    """One thing to do. With `fields` it is done by a press, else it is a page."""
+    """One available action: a button that posts `fields`, or a link if there are none."""
 
     label: str
     url: str
@@ -37,12 +37,12 @@ class Way:
     fields: Mapping[str, str] = field(default_factory=dict)
     until: datetime | None = None
     file: bool = False
-    """Whether the answer is a file and the page stays."""
+    """Whether the response is a file download."""
 
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """What belongs together; `none` says why there is nothing to do."""
+    """A titled group of actions; `none` is shown when it is empty."""
 
     title: str
     ways: Sequence[Way]
@@ -50,11 +50,11 @@ class Group:
     cut: bool = False
     """There are more than the page lists."""
     further: str = ""
-    """The page that lists them too; empty: they are searched for."""
+    """The URL of the longer list; empty if search must be used."""
 
 
 def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> list[Group]:
-    """Everything open in the community, for this resident; an administrator sees to account and roll alone."""
+    """Return the groups of actions available for a resident. An administrator gets only account and roll actions."""
     if not is_worker(get_actor(), place.path):
         return _account(place, who, now)
     found = [
@@ -104,7 +104,7 @@ def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> lis
 
 
 def _reported(place: Place, who: Hit) -> Iterator[Group]:
-    """What they reported here and is still open: to see where it stands, and to say whether it is solved."""
+    """Yield the group of the resident's open service requests, if there are any."""
     ways = [
         Way(
             one.about_title,
@@ -118,11 +118,13 @@ def _reported(place: Place, who: Hit) -> Iterator[Group]:
 
 
 def _needing(place: Place, who: Hit) -> Group:
+    """Return the action group for registering a need on the resident's behalf."""
     url = url_for("neighbourhood.register_need", place=place.code, resident=who.entry.code)
     return Group(_("邻里互助"), [Way(_("登记需要什么，请单位来办"), url)])
 
 
 def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
+    """Yield the action groups for the resident's proposals, new proposals and seconding."""
     year = queries.open_year(place.id, now)
     if year is None:
         yield Group(_("提案和附议"), [], _("现在不在提案征集期。"))
@@ -162,6 +164,7 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
 
 
 def _voting(place: Place, who: Hit, now: datetime) -> Group:
+    """Return the group of voting actions for the resident in the community's open rounds."""
     ways: list[Way] = []
     none = _("现在没有投票。")
     for round_, booths in queries.open_rounds(place.id, now).items():
@@ -177,7 +180,9 @@ def _voting(place: Place, who: Hit, now: datetime) -> Group:
 
 
 def _casting(round_: Round, who: Hit, booths: Sequence[int]) -> Iterator[Way]:
-    """As the round allows. Whether they voted otherwise is not shown."""
+    """Yield the assisted voting actions that a round allows, without revealing whether the resident voted another
+    way.
+    """
     title, allowed, entry = round_pages.title_of(round_), round_.channels.split(), who.entry.code
     code = round_.code
     if "paper" in allowed:
@@ -192,6 +197,7 @@ def _casting(round_: Round, who: Hit, booths: Sequence[int]) -> Iterator[Way]:
 
 
 def _account(place: Place, who: Hit, now: datetime) -> list[Group]:
+    """Return the groups of account and roll actions. Accounts of role holders may need an administrator."""
     mend = Way(
         _("更正信息、移出名册"), url_for("people.roll_entry", place=place.code, code=who.entry.code, mend=1)
     )

@@ -1,1 +1,5 @@
-"""The fictional community and the script of its year: for `make run`, the tour and the tests."""
+"""The fictional demo district, used by `make run`, the tour and tests.
+
+Scripts create its data by submitting the real pages as different users. Start with `year.py`, then `stage.py`;
+`filling.py` loads the stored snapshot.
+"""

@@ -1,4 +1,4 @@
-"""X7 as the bank sees it: accounts confirmed on the phone, payments handed over, statements brought in and matched."""
+"""Demo steps for banking (X7): account checks, payment orders and statement matching."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ CODES = {
 
 
 def open_accounts(stage: Stage, works: Sequence[Work]) -> None:
-    """The community names its account, each firm its own; finance calls the firms back."""
+    """Register the community's and contractors' bank accounts, and have finance verify the latter."""
     finance = stage.by("finance")
     finance.submit(
         f"{HERE}/account",
@@ -54,7 +54,7 @@ def open_accounts(stage: Stage, works: Sequence[Work]) -> None:
 
 
 def open_contributors(stage: Stage, work: Work, name: str) -> None:
-    """What a project does not need of a contribution goes back to an account that finance confirmed, too."""
+    """Register and verify a contributor's bank account for refunds."""
     page = f"/projects/{work.code}/sources/1/account"
     stage.by("worker1").submit(page, holder=name, bank="示范银行莲花支行", number=CONTRIBUTOR)
     checked = stage.by("finance").submit(f"{page}/check", "/check", heard=CONTRIBUTOR)
@@ -62,7 +62,7 @@ def open_contributors(stage: Stage, work: Work, name: str) -> None:
 
 
 def hand_over(stage: Stage) -> None:
-    """What was released goes to the bank in one order; the statement that shows it comes in."""
+    """Send the released payments to the bank in one order and import the resulting statement."""
     finance = stage.by("finance")
     page = finance.submit(f"{HERE}/orders/new", "/new")
     page = finance.submit(page.link("/sent"), "/sent")
@@ -71,9 +71,9 @@ def hand_over(stage: Stage) -> None:
 
 
 def bring_statement(stage: Stage, fee: Money = ZERO) -> None:
-    """What the bank did since the last statement, as its CSV says it; finance decides what has no payment's code.
+    """Import a generated bank statement and match the lines without a payment code.
 
-    A fee stays undecided: so everybody can see how a difference looks.
+    A `fee` is left unmatched, to demonstrate a discrepancy.
     """
     finance, today = stage.by("finance"), stage.clock.at.astimezone(ZONE).date()
     with stage.app.app_context():
@@ -88,6 +88,7 @@ def bring_statement(stage: Stage, fee: Money = ZERO) -> None:
 
 
 def _statement(today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement]]]:
+    """Return a CSV bank statement built from the ledger, and its numbered lines that have no payment code."""
     place = places.place(COMMUNITY)
     last = next(iter(statements.statements(place.id, limit=1)), None)
     balance = last.closing if last else ZERO
@@ -106,4 +107,5 @@ def _statement(today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement
 
 
 def _row(on: date, out: Money, in_: Money, balance: Money, text: str, code: str, serial: str) -> str:
+    """Format one CSV line of the bank statement."""
     return f"{on},{out.plain()},{in_.plain()},{balance.plain()},,{text},{code},{serial}"

@@ -1,4 +1,4 @@
-"""A browser before the application, without a socket: for whoever plays a story inside it."""
+"""An in-process HTTP client for demo scripts."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from flask import Flask
 
 
 class _Apart(httpx.WSGITransport):
-    """Requests without a socket, each in a context of its own: nothing of ours, such as ``g``, leaks into them."""
+    """A WSGI transport that isolates each request from the caller's context variables, such as ``g``."""
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
-        """One request."""
+        """Run one request in an empty context."""
         return Context().run(super().handle_request, request)
 
 
 def browser(app: Flask) -> httpx.Client:
-    """A fresh browser before the application, without a socket. Stories go by the Chinese words of pages."""
+    """Return a new in-process HTTP client that requests Chinese pages, which the scripts rely on."""
     base_url = app.extensions["settings"].base_url
     return httpx.Client(transport=_Apart(app=app), base_url=base_url, headers={"Accept-Language": "zh"})

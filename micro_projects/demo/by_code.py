@@ -1,4 +1,4 @@
-"""P11 by code: a worker prints letters, whose reader votes without an account; another is checked in at a booth."""
+"""Demo steps for voting without an account, by voting letter and at a booth (P11)."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ TABLET = re.compile(r"/booth/[\w-]+")
 
 
 def vote(stage: Stage, code: str, choices: list[str]) -> None:
-    """Letters for some without an account, one of whom votes with hers; one more votes on a booth's tablet."""
+    """Simulate one vote by voting letter and one on a booth's tablet."""
     with stage.app.app_context():
         voters = without_account(queries.round_or_404(code).id, LETTERS + 1, after=len(READ_FIRST))
     _by_letter(stage, code, voters[:LETTERS], choices)
@@ -26,6 +26,7 @@ def vote(stage: Stage, code: str, choices: list[str]) -> None:
 
 
 def _by_letter(stage: Stage, code: str, voters: list[tuple[str, str]], choices: list[str]) -> None:
+    """Print voting letters for `voters` and cast a vote with the first code."""
     worker, here = stage.by("worker1"), f"/rounds/{code}/letters"
     printed = []
     for household, entry in voters:
@@ -38,6 +39,7 @@ def _by_letter(stage: Stage, code: str, voters: list[tuple[str, str]], choices: 
 
 
 def _at_booth(stage: Stage, code: str, voter: tuple[str, str], choices: list[str]) -> None:
+    """Open a booth, check the voter in and cast their vote with the one-time code."""
     worker, local = stage.by("worker1"), stage.clock.at.astimezone(ZONE)
     shift = worker.submit(
         f"/rounds/{code}/booths",
@@ -54,13 +56,13 @@ def _at_booth(stage: Stage, code: str, voter: tuple[str, str], choices: list[str
 
 
 def _read(shape: re.Pattern[str], page: Page) -> str:
-    """What a page shows for somebody to type."""
+    """Return the first match of `shape` in the page's text."""
     found = shape.search(page.text)
     assert found, page.text
     return found[0]
 
 
 def _cast(visitor: Visitor, ballot: Page, choices: list[str]) -> None:
-    """Choose, look again, cast."""
+    """Select `choices` on the ballot page, confirm and check that the vote was recorded."""
     page = visitor.send(visitor.send(ballot, "/ballot", choices=choices), "/cast")
     assert page.heading == "您的选票已记录", page.text

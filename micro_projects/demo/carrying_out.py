@@ -1,4 +1,4 @@
-"""A community's approved projects, each station from wherever the one before was left: built, accepted, evaluated."""
+"""Demo steps that take approved projects through construction, acceptance and evaluation, one stage at a time."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from micro_projects.demo.stage import Stage
 from micro_projects.execution.project import queries as projects
 
 LESSON = "开工前先和住在旁边的人说好时间，少了很多抱怨。"
-"""What is written of a project that nobody wrote a lesson for, such as a visitor's own."""
+"""The default lesson for projects without a scripted one."""
 
 
 def build(stage: Stage, codes: Sequence[str]) -> None:
-    """X1–X5: supervisors drawn, firms chosen and contracted; work begins."""
+    """Draw supervisors, award and sign contracts, and start work on the projects (X1–X5)."""
     works = [executing.known(stage, code) for code in codes]
     executing.draw_supervisors(stage, works)
     executing.procure(stage, works)
@@ -23,7 +23,7 @@ def build(stage: Stage, codes: Sequence[str]) -> None:
 
 
 def hand_over(stage: Stage, codes: Sequence[str]) -> None:
-    """X5–X9: the work is done, looked at, accepted and settled."""
+    """Complete, accept and settle the projects (X5–X9)."""
     works = [recalled(stage, code) for code in codes]
     stage.pass_days(15)
     for number in (1, 2):
@@ -37,7 +37,7 @@ def hand_over(stage: Stage, codes: Sequence[str]) -> None:
 
 
 def look_back(stage: Stage, codes: Sequence[str], lessons: dict[str, str], year: int) -> None:
-    """X10 and C3: residents say whether it solved the problem; the year ends."""
+    """Evaluate the projects and wait for the cycle to end (X10, C3)."""
     works = [recalled(stage, code) for code in codes]
     evaluating.evaluate(stage, works, {code: lessons[code] or LESSON for code in codes})
     stage.until(lambda: has_ended(stage, year), 60, "the cycle ends")
@@ -45,13 +45,13 @@ def look_back(stage: Stage, codes: Sequence[str], lessons: dict[str, str], year:
 
 
 def has_ended(stage: Stage, year: int) -> bool:
-    """Whether the clock ended the cycle."""
+    """Return whether the community's cycle of `year` has ended."""
     with stage.app.app_context():
         return cycles.cycle(stage.cast.code, year).state == "ended"
 
 
 def recalled(stage: Stage, code: str) -> Work:
-    """A project under contract, as the database knows it."""
+    """Rebuild the script's `Work` record of a contracted project from the database."""
     contractor, _ = executing.awarded(stage, code)
     supervisors = executing.supervisors(stage, code)
     with stage.app.app_context():

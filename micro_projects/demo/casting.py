@@ -1,4 +1,4 @@
-"""The demo's communities, and who plays in them: the same parts everywhere, each with people of its own."""
+"""The demo's communities and the mapping from script roles to their logins."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ from dataclasses import dataclass
 _ABOVE = frozenset(
     "officer officer2 district finance contractor1 contractor2 contractor3 contractor4 auditor admin".split()
 )
-"""Parts that one person plays for all communities."""
+"""Script roles played by the same account in all communities."""
 
 
 @dataclass(frozen=True, slots=True)
 class Cast:
-    """A community. `mark` begins its people's logins, `numbers` their identity numbers."""
+    """A demo community. `mark` prefixes its logins and `numbers` its identity numbers."""
 
     code: str
     name: str
@@ -22,19 +22,19 @@ class Cast:
     mark: str
     numbers: str
     first_name: int
-    """Where its people's names begin in the list of all (names.py)."""
+    """The offset of its people's names in `names.py`."""
 
     @property
     def number(self) -> str:
-        """What tells this community's papers from another's of the same number; the first has none."""
+        """The marker that distinguishes this community's document numbers; empty for the first community."""
         return self.numbers.removeprefix(LIANHUA.numbers)
 
     def login(self, part: str) -> str:
-        """How whoever plays `part` here signs in."""
+        """Return the login that plays the script role `part` in this community."""
         return part if not part or part in _ABOVE else f"{self.mark}{part}"
 
     def identity(self, number: int) -> str:
-        """The identity number of the roll's `number`-th person, from 0."""
+        """Return the identity number of the person at zero-based position `number` on the roll."""
         return f"{self.numbers}{number:0{12 - len(self.numbers)}d}"
 
 

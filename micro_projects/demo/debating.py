@@ -1,4 +1,4 @@
-"""A free item of a session: moved, amended, the amendment voted first, the motion itself voted secretly."""
+"""Demo steps for a free agenda item: a motion, an amendment and a secret vote."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ SECRETLY = ("yes",) * 10 + ("no",) * 3
 
 
 def debate(stage: Stage, code: str) -> None:
-    """The open item, which no package has put before the council, from its first motion to its result."""
+    """Take the open agenda item through a motion, an amendment and a secret vote."""
     _move(stage, code, "council02", MOVED, "main")
     _press(stage, code, "council03", "/second")
     _move(stage, code, "council04", AMENDED, "amendment")
@@ -27,16 +27,18 @@ def debate(stage: Stage, code: str) -> None:
     moderator.submit(chair, "/call", form="secret")
     for n, choice in enumerate(SECRETLY, 2):
         stage.by(f"council{n:02d}").submit(f"/sessions/{code}/seat", "/vote", choice=choice)
-    stage.clock.forward(timedelta(minutes=3))  # three do not vote; they are not waited for longer
+    stage.clock.forward(timedelta(minutes=3))  # wait out the three who do not vote
     page = moderator.submit(chair, "/declare")
     stage.step("P8", "修正案先表决，动议无记名表决", page)
 
 
 def _move(stage: Stage, code: str, login: str, text: str, kind: str) -> None:
+    """Submit a motion or amendment as the council member `login`."""
     stage.by(login).submit(f"/sessions/{code}/seat", "/motions", text=text, kind=kind)
 
 
 def _press(stage: Stage, code: str, login: str, ending: str) -> None:
+    """Submit, as a council member, the first motion form whose URL ends with `ending`."""
     member = stage.by(login)
     page = member.get(f"/sessions/{code}/seat")
     action = first(page, f"/sessions/{code}/motions/", ending)

@@ -1,4 +1,4 @@
-"""P6–P7 and P10: what is said of a proposal, its price, a better text, the conditions of the ballot."""
+"""Demo steps for deliberation and ballot conditions (P6–P7, P10)."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.proposals.conditions.rules import ASPECTS
 
 
 def discuss(stage: Stage, code: str) -> None:
-    """Comments for and against, a reply, a correction, a question answered."""
+    """Post comments on a proposal, with a reply, a revision and an answered question."""
     path = f"/proposals/{code}/discussion"
     page = stage.by("resident21").submit(
         path, "/comments", stance="for", text="我母亲就住三号楼，坐轮椅，每次出门都要两个人抬。支持。"
@@ -36,7 +36,7 @@ def discuss(stage: Stage, code: str) -> None:
 
 
 def amend(stage: Stage, code: str, author: str) -> None:
-    """The author writes a better text; the old one stays."""
+    """Amend a proposal's text as its author."""
     page = stage.by(author).get(f"/proposals/{code}/amend")
     form = page.form("/amend", frozenset({"wish"}))
     better = f"{form.values['wish']}灯具用暖光，避免直射低层住户窗户。"
@@ -45,7 +45,7 @@ def amend(stage: Stage, code: str, author: str) -> None:
 
 
 def opine(stage: Stage, code: str, price: int, counted: tuple[str, str, int] = ("材料", "批", 1)) -> None:
-    """The officer finds it feasible, at a price; the community's counsel finds it lawful."""
+    """Submit favourable feasibility, price and legality opinions on a proposal."""
     officer = stage.by("officer")
     officer.submit(
         f"/proposals/{code}/opinion/feasibility", favourable="yes", explanation="到现场看过，做法可行。"
@@ -78,11 +78,11 @@ RISKS = {
     "access": ("2", "1", "进出单元门的住户", "材料堆在门口，轮椅过不去", "留出一米五通道，专人看护"),
     "cost": ("1", "1", "管养单位", "零件磨损要更换", "列入日常维护，每年检查两次"),
 }
-"""Aspect → how likely, how bad, who, what, what is done; the others do not apply."""
+"""Risk aspect to (likelihood, severity, affected, harm, measure); other aspects do not apply."""
 
 
 def meet_conditions(stage: Stage, code: str) -> None:
-    """P10: risk, the owner's consent, a maintainer; the legality opinion was given with the others."""
+    """Record a proposal's risk assessment, owner's consent and maintenance commitment (P10)."""
     worker = stage.by("worker1")
     aspects = {f"{name}-likelihood": "0" for name in ASPECTS}
     for name, (likely, bad, *words) in RISKS.items():

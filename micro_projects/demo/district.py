@@ -1,4 +1,4 @@
-"""Three communities at three stations: in one people propose, in one the council sits, in one they vote."""
+"""The demo district: three communities, one proposing, one in council session and one voting."""
 
 from __future__ import annotations
 
@@ -17,19 +17,19 @@ from micro_projects.web.transactions import begin_write
 BEFORE = timedelta(days=400)
 """How long before the present the district is founded."""
 BEGAN = {LIANHUA: timedelta(days=33), MEILIN: timedelta(days=55), GUIYUAN: timedelta(days=80)}
-"""How long before the present each community's year was planned, to stand at its station now."""
+"""How long ago each community's cycle was planned, so that it is at its stage now."""
 VOTED = 20
 """Residents of Guiyuan who have voted already."""
 
 
 def play(stage: Stage, present: datetime) -> None:
-    """Found the district and play its communities up to the present: to some hours of it."""
+    """Create the demo district and simulate it up to within hours of `present`."""
     play_last_year(stage, present)
     play_this_year(stage, present)
 
 
 def play_last_year(stage: Stage, present: datetime) -> None:
-    """Lianhua's last year, from its plan to its account, before anybody else begins."""
+    """Create the district and simulate Lianhua's complete previous cycle."""
     password = hash_password(stage.password)
     with stage.app.app_context(), begin_write() as at:
         found(at, password)
@@ -39,17 +39,18 @@ def play_last_year(stage: Stage, present: datetime) -> None:
 
 
 def play_this_year(stage: Stage, present: datetime) -> None:
-    """All three side by side, each to its station."""
+    """Simulate the three communities' current cycles in parallel, each up to its stage."""
     stories = ((LIANHUA, _proposing), (MEILIN, _sitting), (GUIYUAN, _voting))
     side_by_side.play(stage, [(cast, _began(cast, present), story) for cast, story in stories])
 
 
 def _began(cast: Cast, present: datetime) -> datetime:
+    """Return when a community's current cycle starts in the demo."""
     return morning(present - BEGAN[cast])
 
 
 def morning(at: datetime) -> datetime:
-    """Nine o'clock on that working day, or the one before."""
+    """Return 09:00 local time on the day of `at`, or on the Friday before if that is a weekend."""
     local = at.astimezone(ZONE).replace(hour=9, minute=0, second=0, microsecond=0)
     while local.weekday() > 4:
         local -= timedelta(days=1)
@@ -57,12 +58,14 @@ def morning(at: datetime) -> datetime:
 
 
 def _proposing(stage: Stage) -> None:
+    """Simulate a community up to the proposal stage, with its lists and an open service request."""
     listing.publish(stage)
     Year(stage, stage.clock.at.astimezone(ZONE).year).play_proposing()
     neighbours.wonder(stage)
 
 
 def _sitting(stage: Stage) -> None:
+    """Simulate a community up to a council session in progress."""
     year = Year(stage, stage.clock.at.astimezone(ZONE).year)
     year.open_cycle()
     year.propose(MEILIN_IDEAS)
@@ -71,6 +74,7 @@ def _sitting(stage: Stage) -> None:
 
 
 def _voting(stage: Stage) -> None:
+    """Simulate a community up to an open vote with some ballots cast."""
     year = Year(stage, stage.clock.at.astimezone(ZONE).year)
     year.open_cycle()
     year.propose(GUIYUAN_IDEAS)

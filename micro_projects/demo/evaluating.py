@@ -1,4 +1,4 @@
-"""X10: a public lot draws who is asked; they answer online, by telephone and on paper; what was learned is kept."""
+"""Demo steps for evaluation (X10): the random draw, responses and lessons learned."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from micro_projects.extensions import db
 from micro_projects.supervision.evaluations import queries
 
 ANSWERS = 12
-"""Of those drawn, so many answer for themselves; some more by telephone and on paper."""
+"""How many of the drawn residents answer online."""
 
 
 def evaluate(stage: Stage, works: Sequence[Work], lessons: Mapping[str, str]) -> None:
-    """Drawn, asked thirty days after use began, answered over three channels; then each project is closed."""
+    """Draw respondents, collect evaluations over three channels, wait for the projects to close and record lessons."""
     draw(stage, works)
     stage.until(lambda: state(stage, works[-1].code) == "evaluating", 60, "residents are asked")
     for n, work in enumerate(works):
@@ -44,7 +44,7 @@ def evaluate(stage: Stage, works: Sequence[Work], lessons: Mapping[str, str]) ->
 
 
 def draw(stage: Stage, works: Sequence[Work]) -> None:
-    """One number of the month, entered by two people, draws who is asked about every project; of many, the clock."""
+    """Enter the public numbers for the random draws of the projects' evaluators."""
     stage.until(lambda: len(_lots(stage, works)) >= len(works), 60, "the lots are prepared")
     while lots := _lots(stage, works):
         stage.go(max(stage.clock.at, lots[0].number_due_at + timedelta(hours=12)))
@@ -56,7 +56,7 @@ def draw(stage: Stage, works: Sequence[Work]) -> None:
 
 
 def _lots(stage: Stage, works: Sequence[Work]) -> Sequence[Lot]:
-    """Those that wait for their number."""
+    """Return the projects' evaluation draws that still await their number."""
     with stage.app.app_context():
         mine = [projects.project(work.code).id for work in works]
         query = select(Lot).where(
@@ -66,7 +66,7 @@ def _lots(stage: Stage, works: Sequence[Work]) -> Sequence[Lot]:
 
 
 def _drawn(stage: Stage, code: str) -> list[str]:
-    """Who was drawn and has an account, in the lot's order."""
+    """Return the script logins of the residents drawn to evaluate a project, in draw order."""
     with stage.app.app_context():
         made = queries.newest(projects.project(code).id)
         assert made is not None
@@ -77,7 +77,7 @@ def _drawn(stage: Stage, code: str) -> list[str]:
 
 
 def _by_telephone(stage: Stage, base: str) -> None:
-    """A worker calls two who are silent."""
+    """Record two evaluations collected by telephone."""
     page = stage.by("worker1").submit(f"{base}/evaluation/asked", "/call")
     for _ in range(2):
         page = stage.by("worker1").send(page, "/note", solved="yes", satisfaction="4")
@@ -85,7 +85,7 @@ def _by_telephone(stage: Stage, base: str) -> None:
 
 
 def _on_paper(stage: Stage, code: str) -> None:
-    """A slip that came back is entered by its number."""
+    """Enter one paper evaluation questionnaire."""
     with stage.app.app_context():
         made = queries.newest(projects.project(code).id)
         assert made is not None

@@ -1,4 +1,4 @@
-"""X1–X11: supervisors drawn, quotations opened, work done and looked at, paid by three people, accepted, settled."""
+"""Demo steps for project delivery, from drawing supervisors to releasing retention (X1–X11)."""
 
 from __future__ import annotations
 
@@ -38,19 +38,19 @@ FIRMS = {
     ),
 }
 TIED = "council09"
-"""A member who deals with one of the firms: found when the quotations are opened, and made public."""
+"""The council member who has a conflict of interest with one bidder."""
 VOLUNTEERS = [f"resident{n:02d}" for n in range(40, 48)]
 FIRST, LAST = 60, 40
 """The two milestones' weights."""
 QUOTED = ((97, 99, 96), (93, 99, 95), (98, 99, 92), (94, 97, 96), (96, 98, 93))
-"""What the three firms ask for each work, in percent of what was approved: each reckons by itself."""
+"""The three bids for each project, as percentages of its approved amount."""
 PAUSE = timedelta(hours=2)
-"""Between the three who pay: each looks at the papers first."""
+"""The delay between the three steps of a payment."""
 
 
 @dataclass(slots=True)
 class Work:
-    """A project being carried out, as the script remembers it."""
+    """The script's record of a project in delivery."""
 
     code: str
     title: str
@@ -64,7 +64,7 @@ class Work:
 
 
 def known(stage: Stage, code: str) -> Work:
-    """The project born of an approved proposal (X1: its money is committed)."""
+    """Return a new `Work` record for the project of an approved proposal, and report step X1."""
     with stage.app.app_context():
         project = projects.project(code)
         stage.step("X1", f"立项并预留资金 {project.approved}", f"/projects/{code}")
@@ -72,7 +72,7 @@ def known(stage: Stage, code: str) -> Work:
 
 
 def register(stage: Stage) -> None:
-    """Firms enter themselves in the public register; a member declares dealings with one of them."""
+    """Register the contractors and declare a council member's interest in one of them."""
     for login, (name, credit_code, address, phone, owner) in FIRMS.items():
         stage.by(login).submit(
             "/contractor", name=name, credit_code=credit_code, address=address, phone=phone, owner=owner
@@ -88,7 +88,7 @@ def register(stage: Stage) -> None:
 
 
 def draw_supervisors(stage: Stage, works: Sequence[Work]) -> None:
-    """X2: residents put themselves forward; a public lot draws."""
+    """Have residents volunteer and draw each project's supervisors (X2)."""
     for n, work in enumerate(works):
         for k in range(4):
             login = VOLUNTEERS[(n + 2 * k) % len(VOLUNTEERS)]
@@ -114,7 +114,7 @@ def draw_supervisors(stage: Stage, works: Sequence[Work]) -> None:
 
 
 def supervisors(stage: Stage, code: str) -> list[str]:
-    """The parts of who was drawn."""
+    """Return the script logins of a project's supervisors."""
     from micro_projects.extensions import db
 
     with stage.app.app_context():
@@ -124,7 +124,7 @@ def supervisors(stage: Stage, code: str) -> list[str]:
 
 
 def procure(stage: Stage, works: Sequence[Work]) -> None:
-    """X3: invited, quoted sealed, opened together, awarded with a reason, on notice."""
+    """Invite bids, award each project and complete the award notices (X3)."""
     invite(stage, works)
     for work in works:
         award(stage, work)
@@ -132,7 +132,7 @@ def procure(stage: Stage, works: Sequence[Work]) -> None:
 
 
 def invite(stage: Stage, works: Sequence[Work]) -> None:
-    """Invitations; three firms quote, sealed; the hour of opening comes."""
+    """Invite bids, submit three sealed bids per project and advance to the opening time."""
     opens = max(stage.clock.at + timedelta(days=5), *(_earliest(stage, work.code) for work in works))
     for work, quoted in zip(works, cycle(QUOTED), strict=False):
         stage.by("officer").submit(
@@ -153,13 +153,13 @@ def invite(stage: Stage, works: Sequence[Work]) -> None:
 
 
 def _earliest(stage: Stage, code: str) -> datetime:
-    """Ten in the morning after the firms had their time."""
+    """Return 10:00 on the earliest day that a project's bids may be opened."""
     with stage.app.app_context():
         return procurement_actions.earliest(projects.project(code), stage.clock.at) + timedelta(hours=10)
 
 
 def award(stage: Stage, work: Work) -> None:
-    """Opened before everybody; the lowest is chosen, with a reason."""
+    """Open a project's bids and award it to the lowest bidder."""
     stage.by("worker1").submit(f"/projects/{work.code}/procurement", "/procurement/open")
     page = stage.by("officer").get(f"/projects/{work.code}/award")
     firm = page.form("/award", frozenset({"contractor"})).choices["contractor"][0]
@@ -169,7 +169,7 @@ def award(stage: Stage, work: Work) -> None:
 
 
 def awarded(stage: Stage, code: str) -> tuple[str, Money]:
-    """Who was chosen, and for how much."""
+    """Return the login of a project's winning bidder and the awarded amount."""
     from micro_projects.extensions import db
 
     with stage.app.app_context():
@@ -180,7 +180,7 @@ def awarded(stage: Stage, code: str) -> tuple[str, Money]:
 
 
 def contract(stage: Stage, works: Sequence[Work]) -> None:
-    """X4: signed with milestones and a payment plan; work begins."""
+    """Sign each project's contract, start work and pay the advance (X4)."""
     today = stage.clock.at.astimezone(ZONE).date()
     for n, work in enumerate(works, 1):
         work.advance = Money(work.contract.fen * 20 // 100 // 100 * 100)
@@ -218,7 +218,7 @@ def contract(stage: Stage, works: Sequence[Work]) -> None:
 
 @accept_single_claim
 def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelta = PAUSE) -> None:
-    """X7: asked for by the contractor, verified by a worker, released by finance: three people, one after the other."""
+    """Request, verify and release each (project, purpose, amount) payment as three different people (X7)."""
     paths = []
     for work, what, amount in claims:
         work.payments += 1
@@ -241,7 +241,7 @@ def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelt
 
 
 def milestone(stage: Stage, work: Work, number: int) -> None:
-    """X5: shown by the contractor, looked at by a supervisor, confirmed by a worker; then its part can be asked for."""
+    """Deliver, inspect and verify milestone `number` of a project (X5)."""
     path = f"/projects/{work.code}/milestones/{number}"
     stage.by(work.contractor).submit(
         f"{path}/files",
@@ -263,7 +263,7 @@ def milestone(stage: Stage, work: Work, number: int) -> None:
 
 
 def vary(stage: Stage, work: Work) -> None:
-    """X6: more than a tenth: the council's motion, the officer's confirmation, a notice, a supplement."""
+    """Take a 12% cost variation through the council, the officer and its notice (X6)."""
     more = Money(work.contract.fen * 12 // 100 // 100 * 100)
     page = stage.by("worker1").get(f"/projects/{work.code}/vary")
     last = page.form("/vary", frozenset({"milestone"})).choices["milestone"][-1]
@@ -284,7 +284,7 @@ def vary(stage: Stage, work: Work) -> None:
 
 
 def accept(stage: Stage, works: Sequence[Work], *, rectified: Work | None) -> None:
-    """X8: asked for with photos, gone through item by item, confirmed, handed over; then the last part is paid."""
+    """Take the projects through acceptance and their last payment (X8). The `rectified` one first fails an item."""
     for work in works:
         _request_acceptance(stage, work)
         _look(stage, work, fault=work is rectified)
@@ -303,7 +303,7 @@ def accept(stage: Stage, works: Sequence[Work], *, rectified: Work | None) -> No
 
 
 def _look(stage: Stage, work: Work, *, fault: bool) -> None:
-    """Every item is looked at; where one is at fault it is shown, mended, and only that one looked at again."""
+    """Inspect all acceptance items; with `fault`, fail the first, have it rectified and inspect it again."""
     supervisor, path = stage.by(work.supervisors[0]), f"/projects/{work.code}/acceptance"
     listed = supervisor.get(f"{path}/cosign")
     items = sorted(listed.form("/cosign").choices, key=lambda name: int(name.removeprefix("item")))
@@ -333,7 +333,7 @@ def _look(stage: Stage, work: Work, *, fault: bool) -> None:
 
 
 def _say_how_it_is(stage: Stage, work: Work) -> None:
-    """Two residents say how it is in use; one names a fault, which is answered."""
+    """Post two residents' feedback on a finished project and a worker's answer."""
     path = f"/projects/{work.code}/acceptance"
     stage.by("resident12").submit(path, "/impressions", text="老人扶着走稳多了。")
     page = stage.by("resident23").submit(path, "/impressions", text="晚上看不清台阶边。", fault="y")
@@ -346,6 +346,7 @@ def _say_how_it_is(stage: Stage, work: Work) -> None:
 
 
 def _request_acceptance(stage: Stage, work: Work) -> None:
+    """Request acceptance as the contractor, with before and after photos."""
     stage.by(work.contractor).submit(
         f"/projects/{work.code}/acceptance/request",
         files={
@@ -359,7 +360,7 @@ def _request_acceptance(stage: Stage, work: Work) -> None:
 
 
 def settle(stage: Stage, works: Sequence[Work]) -> None:
-    """X9: the contractor agrees with the drafted account; what is left goes back, the retention stays apart."""
+    """Agree and settle each project's final account (X9)."""
     for work in works:
         stage.by(work.contractor).submit(f"/projects/{work.code}/account/agree", "/agree")
         page = stage.by("finance").submit(
@@ -369,7 +370,7 @@ def settle(stage: Stage, works: Sequence[Work]) -> None:
 
 
 def release_retention(stage: Stage, code: str) -> None:
-    """X11: after its date, with no open defect, the retention is paid out by three people."""
+    """Advance to the end of a project's warranty and pay out its retention (X11)."""
     with stage.app.app_context():
         project = projects.project(code)
         until, retention = project.retention_until, ledger.balance(project.id, "retention")
@@ -383,5 +384,6 @@ def release_retention(stage: Stage, code: str) -> None:
 
 
 def state(stage: Stage, code: str) -> str:
+    """Return the current state of the project with this code."""
     with stage.app.app_context():
         return projects.project(code).state

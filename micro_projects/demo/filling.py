@@ -1,4 +1,4 @@
-"""The demo community: last year's closed cycle and this year's in its proposing window, played by visitors."""
+"""Fill a database with the demo, from the stored snapshot or by running its scripts."""
 
 from __future__ import annotations
 
@@ -27,16 +27,16 @@ if TYPE_CHECKING:
     import httpx
 
 BEGUN = "demo_begun"
-"""A file in the home folder while the community is filled: half a community is begun anew, never served."""
+"""Marker file present while the demo is being filled, so an interrupted fill restarts instead of being served."""
 
 
 def is_broken_off(home: Path) -> bool:
-    """Whether a filling was stopped half-way."""
+    """Return whether filling the demo was interrupted."""
     return (home / BEGUN).exists()
 
 
 def forget(engine: Engine) -> None:
-    """Take everything out of a database whose filling was broken off: tables, too."""
+    """Delete the database's contents, including its tables, so the demo can be filled again."""
     if engine.dialect.name == "sqlite":
         engine.dispose()
         for ending in ("", "-wal", "-shm"):
@@ -48,15 +48,14 @@ def forget(engine: Engine) -> None:
 
 
 def is_filled() -> bool:
-    """Whether anything was founded here."""
+    """Return whether the database contains any administrative area."""
     return db.session.scalar(select(Place.id).limit(1)) is not None
 
 
 def load(app: Flask, migrate: Callable[[], None]) -> bool:
-    """Take the demo as it is kept in the repository into a database without tables; False where it must be played.
+    """Load the demo snapshot into an empty database; return False if the demo must be simulated instead.
 
-    It must on PostgreSQL, with files in a bucket, for a clock that was set, and where keys are shared: the
-    demo's own would take the place of those that other machines use.
+    That is the case with PostgreSQL, S3 storage, a fixed clock or shared keys, which the demo's keys would replace.
     """
     settings, engine = app.extensions["settings"], db.engine
     clock: Clock = app.extensions["clock"]
@@ -82,7 +81,7 @@ def load(app: Flask, migrate: Callable[[], None]) -> bool:
 
 
 def go_on(app: Flask) -> None:
-    """A demo's own time stands still while it is not served: it goes on where its clockwork ticked last."""
+    """Resume the demo's clock from the scheduler's last tick, so time stands still while it is not served."""
     home: Path = app.extensions["settings"].home
     clock, ticked = app.extensions["clock"], home / TICK_MARK
     moving.forget(home)
@@ -91,7 +90,7 @@ def go_on(app: Flask) -> None:
 
 
 def skip_to(app: Flask, at: datetime) -> None:
-    """A demo with a time of its own goes on from `at`, served or not, unless it has been there already."""
+    """Advance the demo's own clock to `at`, unless it is already past that time or is fixed."""
     clock, ticked = app.extensions["clock"], app.extensions["settings"].home / TICK_MARK
     if not isinstance(clock, KeptClock):
         return
@@ -99,19 +98,20 @@ def skip_to(app: Flask, at: datetime) -> None:
     if at > (_ticked_at(clock, ticked) if was_served else clock.now()):
         moving.Served(clock.file, app).set(at)
         if was_served:
-            ticked.touch()  # or `go_on` would take it back by as long as it was not served
+            ticked.touch()  # otherwise `go_on` would rewind it by the downtime
 
 
 def _ticked_at(clock: KeptClock, mark: Path) -> datetime:
+    """Return the demo time of the scheduler's last tick, from the marker file's modification time."""
     return datetime.fromtimestamp(mark.stat().st_mtime, UTC) + clock.offset
 
 
 def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> datetime:
-    """Found the district and play its communities up to the present, through the pages people use; when it is left.
+    """Create the demo by running its scripts up to the present; return the simulated time reached.
 
-    A demo with a time of its own goes on from there. One whose clock was set lets the rest of the day pass.
+    The demo's own clock continues from that time; with a fixed clock, the rest of the day is simulated.
     """
-    from micro_projects.demo import district  # the whole script: it takes its time to load
+    from micro_projects.demo import district  # slow to import
     from micro_projects.demo.stage import Stage
 
     settings, present = app.extensions["settings"], app.extensions["clock"]
@@ -135,7 +135,10 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
 
 
 def _begin(settings: Settings) -> Path:
-    """Mark the filling as begun, and put aside what signed the log of a demo that was founded before."""
+    """Create and return the in-progress marker, and set aside old demo log keys.
+
+    Raises `WrongSetting` if they may be real keys.
+    """
     mark: Path = settings.home / BEGUN
     in_use = settings.shared or (settings.home / SERVED).exists()
     is_demos = mark.exists() or (settings.home / positions.STANDS).exists()
@@ -151,7 +154,7 @@ def _begin(settings: Settings) -> Path:
 
 
 def browser(app: Flask) -> httpx.Client:
-    """A fresh browser before the application, without a socket."""
-    from micro_projects.demo import browsing  # its library takes longer to load than the rest of a start
+    """Return a new in-process HTTP client for the application."""
+    from micro_projects.demo import browsing  # httpx is slow to import
 
     return browsing.browser(app)

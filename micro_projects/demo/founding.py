@@ -1,6 +1,6 @@
-"""The founding: a district, its calendar and log, two communities, and everybody's account — by the usual acts.
+"""Initial setup of the fictional demo district: areas, calendar, log, rolls and accounts.
 
-Two communities, so that every test can try the other one's pages. All are fictional.
+There are two communities so that tests can check access across them.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ _PLACES = (
     *(NewPlace((*_OWN, f"第{n}网格"), f"{COMMUNITY}-G{n}", f"Grid {n}") for n in range(1, 5)),
 )
 
-# who holds what where: login, role, place, name shown in full
+# (login, role, area code)
 _OFFICES: Sequence[tuple[str, str, str]] = (
     ("moderator", "moderator", COMMUNITY),
     ("moderator2", "moderator", COMMUNITY),
@@ -68,7 +68,7 @@ _OFFICES: Sequence[tuple[str, str, str]] = (
     ("moderator9", "moderator", OTHER),
 )
 
-# a council seat: its kind, for whom, how chosen (deliberation.council.sessions.rules.CHOSEN), what its holder declares
+# Council seats: kind, constituency, selection method, and the kind and text of the declared interest.
 _SEATS: Sequence[tuple[str, str, str, str, str]] = (
     ("grid", "第1网格", "elected", "none", ""),
     ("grid", "第2网格", "elected", "employer", "在区外一家企业做会计"),
@@ -82,7 +82,7 @@ _SEATS: Sequence[tuple[str, str, str, str, str]] = (
 
 @dataclass(frozen=True, slots=True)
 class Founded:
-    """What the founding made."""
+    """The ids of the areas created by the demo setup."""
 
     district: int
     subdistrict: int
@@ -90,16 +90,16 @@ class Founded:
     other: int
 
     def actor(self, login: str, now: datetime) -> Actor:
-        """The person who signs in as `login`, with roles in force `now`."""
+        """Return the actor for `login`, with the roles in force at `now`."""
         return _actor(login, now)
 
     def place(self) -> Place:
-        """The community of the story."""
+        """Return the main demo community."""
         return place_queries.place(COMMUNITY)
 
 
 def found(now: datetime, password_hash: str) -> Founded:
-    """Found the district, inside one act. Every account has the password of `password_hash`."""
+    """Create the demo district in the caller's transaction. Every account gets `password_hash`."""
     made = {place.code: place for place in first_day.add_places(CLOCK_ACTOR, _PLACES, {}, now).values()}
     district, subdistrict, community, other = (made[code] for code in ("QH", "FT", COMMUNITY, OTHER))
     grids = [place for place in made.values() if place.level == "grid"]
@@ -114,7 +114,7 @@ def found(now: datetime, password_hash: str) -> Founded:
 
 
 def found_another(of: Cast, now: datetime, password_hash: str) -> None:
-    """Another community of the founded district, with the same offices, a council and a roll."""
+    """Add another demo community with its staff, council and roll."""
     own, grids = (*_OWN[:2], of.name), range(1, 5)
     new = [
         NewPlace(own, of.code, of.name_en, of.address, of.phone),
@@ -127,6 +127,7 @@ def found_another(of: Cast, now: datetime, password_hash: str) -> None:
 
 
 def _actor(login: str, now: datetime) -> Actor:
+    """Return the actor for an existing login."""
     account = people_queries.account(login)
     assert account is not None, login
     actor = people_queries.actor(account.person_id, now)
@@ -135,13 +136,14 @@ def _actor(login: str, now: datetime) -> Actor:
 
 
 def again() -> Founded:
-    """The founding of an earlier run."""
+    """Return the area ids of a demo district that was already created."""
     return Founded(*(place_queries.place(code).id for code in ("QH", "FT", COMMUNITY, OTHER)))
 
 
 def _offices(
     offices: Sequence[tuple[str, str, str]], first_name: int, now: datetime, password_hash: str
 ) -> None:
+    """Create a person, account and role holding for each (login, role, area code)."""
     named = dict(zip([login for login, _, _ in offices], names(len(offices), first_name), strict=True))
     since = now.astimezone(ZONE).date().replace(month=1, day=1)
     for login, role, place_code in offices:
@@ -154,10 +156,11 @@ def _offices(
 
 
 _BANDS = ("35_49", "50_64", "18_34", "65_up", "35_49", None)
-"""Of one in six the roll does not say it."""
+"""Age bands assigned in rotation; one in six is unknown."""
 
 
 def _roll(of: Cast, community: Place, grids: Sequence[Place], now: datetime, password_hash: str) -> None:
+    """Create a community's roll, with accounts for the scripted residents and council members."""
     logins = [f"resident{n:02d}" for n in range(1, RESIDENTS + 1)]
     logins += [f"council{n:02d}" for n in range(1, COUNCIL + 1)]
     since = now.astimezone(ZONE).date().replace(month=1, day=1)
@@ -188,7 +191,7 @@ def _roll(of: Cast, community: Place, grids: Sequence[Place], now: datetime, pas
 def _council_member(
     admin: Actor, community: Place, grids: Sequence[Place], n: int, person_id: int, since: date, now: datetime
 ) -> None:
-    """The seat, who sits on it, and what they declare (the newest member has not yet)."""
+    """Create council seat `n`, appoint the person and declare their interests (except for the last member)."""
     kind, name, chosen, interest, text = _SEATS[n % len(_SEATS)]
     grid = grids[int(name[1]) - 1] if kind == "grid" else None
     seat = seat_actions.add_seat(admin, community, n + 1, kind, name, grid, since, now)
@@ -201,6 +204,7 @@ def _council_member(
 
 
 def _roll_of_other(other: Place, now: datetime, password_hash: str) -> None:
+    """Create the second community's roll of ten residents, two with accounts."""
     for n, name in enumerate(names(10, 700), 1):
         person = people_actions.add_person(CLOCK_ACTOR, name, now, national_id=f"DEMO9{n:07d}")
         people_actions.enrol(other.id, None, person.id, f"{n:04d}", now)

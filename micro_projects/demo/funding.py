@@ -1,4 +1,4 @@
-"""Money that comes in beside the year's pool, carried by the two offices it takes."""
+"""Demo steps for additional funding: top-ups and contributions."""
 
 from __future__ import annotations
 
@@ -7,14 +7,14 @@ from micro_projects.demo.stage import Stage
 
 
 def top_up(stage: Stage, base: str, amount: str, document: str, reason: str) -> None:
-    """X1: the district grants more while the year runs; finance confirms what its paper says."""
+    """Submit a district top-up of the budget and have finance confirm it (X1)."""
     stage.by("district").submit(f"{base}/money/top-ups/new", amount=amount, document=document, reason=reason)
     page = stage.by("finance").submit(f"{base}/money/top-ups/1", "/confirm")
     stage.step("X1", f"区里追加拨款 {amount} 元，两个部门经手", page)
 
 
 def pledge(stage: Stage, work: Work, name: str, amount: str, condition: str) -> None:
-    """An organisation pays beside the public: agreed first, recorded by finance once it arrived."""
+    """Record an organisation's contribution to a project and its arrival."""
     base = f"/projects/{work.code}/sources"
     stage.by("worker1").submit(
         f"{base}/new",

@@ -1,4 +1,4 @@
-"""A talk between residents and those responsible: called, held, every point answered. And words that went too far."""
+"""Demo steps for a residents' forum and for moderating a comment."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ ANSWERS = (
 
 
 def call(stage: Stage, topic: str, about: str = "", days: int = 4) -> tuple[str, datetime]:
-    """The worker calls a talk that anyone may join; its address and when it begins."""
+    """Announce an open forum `days` ahead; return its URL path and start time."""
     local = (stage.clock.at + timedelta(days=days)).astimezone(ZONE)
     at = local.replace(hour=10, minute=0, second=0, microsecond=0)
     page = stage.by("worker1").submit(
@@ -44,7 +44,7 @@ def call(stage: Stage, topic: str, about: str = "", days: int = 4) -> tuple[str,
 
 
 def hold(stage: Stage, path: str, at: datetime) -> None:
-    """Residents come and say what they think; the committee answers every point."""
+    """Hold the forum at `path`, record the residents' points and publish the committee's answers."""
     for login in GUESTS:
         stage.by(login).submit(path, "/sign-up")
     stage.go(at)
@@ -62,7 +62,7 @@ def hold(stage: Stage, path: str, at: datetime) -> None:
 
 
 def moderate(stage: Stage, code: str) -> None:
-    """A comment that shouts at a neighbour: reported by another, hidden by the convener, with a reason."""
+    """Post an insulting comment on a proposal, report it and have the moderator hide it."""
     path = f"/proposals/{code}/discussion"
     page = stage.by("resident28").submit(
         path, "/comments", stance="against", text="谁家要装谁家自己出钱，就你们三号楼脸皮厚。"

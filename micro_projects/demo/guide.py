@@ -1,4 +1,4 @@
-"""The demo's own bar and page: what one can do where, and how a community goes on. Only where DEMO is set."""
+"""The demo banner and guide page, registered only in demo mode."""
 
 from __future__ import annotations
 
@@ -25,18 +25,19 @@ STATIONS = {
     "in_use": (N_("已经验收，正在使用"), N_("查看支出")),
     "ended": (N_("这一年办完了"), N_("查看这一年")),
 }
-"""Where a community can stand, in the order of the year, and what a visitor can do there."""
+"""The demo stages in order, each with its status label and a call to action."""
 
 NOT_HERE = Refusal("not_in_demo", N_("演示里没有这个社区。"), N_("请从页面上方的演示栏选一个。"), 404)
 
 
 def init(app: Flask) -> None:
-    """Put the bar above every page."""
+    """Register the demo guide's routes and the banner shown on every page."""
     app.register_blueprint(bp)
     app.context_processor(_bar)
 
 
 def _bar() -> dict[str, Any]:
+    """Return the template context for the demo banner."""
     home = current_app.extensions["settings"].home
     return {
         "demo_bar": {
@@ -52,14 +53,14 @@ def _bar() -> dict[str, Any]:
 @bp.get("/demo")
 @allow("front.read")
 def guide() -> Any:
-    """What can be tried where; while a community is taken on, each step as it is taken."""
+    """Show the demo guide and the progress of any running simulation."""
     return render_template("demo/guide.html", stuck=moving.stuck(current_app.extensions["settings"].home))
 
 
 @bp.post("/demo/<place>/try")
 @allow("people.sign_in")
 def try_it(place: str) -> Any:
-    """Become a resident of the community, at the page where there is something to do."""
+    """Sign in as the community's demo resident and redirect to the page for its current stage."""
     stand = _stand(place)
     return enter(require_found(people.account(stand.visitor), NOT_HERE), stand.url)
 
@@ -67,12 +68,13 @@ def try_it(place: str) -> Any:
 @bp.post("/demo/<place>/next")
 @allow("front.read")
 def go_on(place: str) -> Any:
-    """The others act until the community stands at its next station."""
+    """Start simulating a community up to its next stage and redirect to the guide."""
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
     moving.begin(app, _stand(place).place)
     return redirect(url_for("demo.guide"), 303)
 
 
 def _stand(place: str) -> positions.Stand:
+    """Return a demo community's current stage. Raises `Refused` (404) for an unknown community."""
     stands = positions.stands(current_app.extensions["settings"].home)
     return require_found(next((one for one in stands if one.place == place), None), NOT_HERE)

@@ -1,4 +1,4 @@
-"""What the demo's residents want solved: small, urgent, awkward things. All of it is made up."""
+"""Fictional proposals for the demo community."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True, slots=True)
 class Idea:
-    """A proposal as a resident would write it. `estimate` and `price` are yuan; `liked` is how popular it is, 0–10."""
+    """A demo proposal. `estimate` and `price` are in yuan; `liked` is its popularity from 0 to 10."""
 
     title: str
     problem: str
@@ -19,7 +19,7 @@ class Idea:
     price: int = 0
     liked: int = 5
     counted: tuple[str, str, int] = ("材料", "批", 1)
-    """What the price is made of, besides labour: what, in which unit, how many."""
+    """The main cost item besides labour: (name, unit, quantity)."""
     lesson: str = ""
     """What was learned once it was done."""
 
@@ -126,7 +126,7 @@ LAST_YEAR = (
         2,
     ),
 )
-"""Six that go through, one that too few second, one that the negative list stops (the manager's own duty)."""
+"""Six that pass screening, one with too few seconds and one rejected by the negative list."""
 
 THIS_YEAR = (
     Idea(

@@ -1,4 +1,4 @@
-"""What people in the two communities beside Lianhua want solved. All of it is made up."""
+"""Fictional proposals for the two other demo communities."""
 
 from __future__ import annotations
 

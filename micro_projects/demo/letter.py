@@ -1,4 +1,4 @@
-"""A printed voting letter as its reader has it: the code in large type. Enough of PDF for the files made here."""
+"""A minimal PDF reader that extracts the codes from this application's voting letters."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _NAMED = {b"n": b"\n", b"r": b"\r", b"t": b"\t", b"b": b"\b", b"f": b"\f"}
 
 
 def codes(pdf: bytes) -> list[str]:
-    """The voting code on each page, in order: what its check character says is one."""
+    """Return the valid voting codes printed in a PDF of voting letters, in order."""
     streams = [_unpacked(match[1]) for match in _STREAM.finditer(pdf)]
     fonts = [dict(_GLYPH.findall(stream)) for stream in streams if b"beginbfchar" in stream]
     lines = [_glyphs(line[1]) for stream in streams for line in _LINE.finditer(stream)]
@@ -26,6 +26,7 @@ def codes(pdf: bytes) -> list[str]:
 
 
 def _unpacked(stream: bytes) -> bytes:
+    """Decompress a PDF stream; return empty bytes if it is not zlib data."""
     try:
         return zlib.decompress(stream)
     except zlib.error:
@@ -33,7 +34,7 @@ def _unpacked(stream: bytes) -> bytes:
 
 
 def _glyphs(line: bytes) -> list[bytes]:
-    """Two bytes each, in hexadecimal as the font's table has them."""
+    """Return the glyph ids of a PDF text array, as four-digit hexadecimal strings."""
     parts = ((match[1], match[2]) for match in _PART.finditer(line))
     raw = b"".join(
         bytes.fromhex(hexed.decode()) if text is None else _ESCAPE.sub(_escaped, text)
@@ -43,8 +44,10 @@ def _glyphs(line: bytes) -> list[bytes]:
 
 
 def _escaped(found: re.Match[bytes]) -> bytes:
+    """Decode one backslash escape in a PDF string."""
     return bytes([int(found[1], 8)]) if found[1].isdigit() else _NAMED.get(found[1], found[1])
 
 
 def _sign(font: dict[bytes, bytes], glyph: bytes) -> str:
+    """Return the character for a glyph id in a font's Unicode table."""
     return chr(int(font.get(glyph, b"FFFD"), 16))

@@ -1,4 +1,4 @@
-"""What offices publish before anybody reports anything: whose what is, and which services there are."""
+"""The demo's duty list and service list."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ DUTIES = (
     "楼道堆放杂物 楼道、杂物、电动车、充电 社区工作站 社区 3 消防法 街道",
     "夜里施工吵 噪声、吵、施工 街道综合行政执法队 街道 3 噪声污染防治法",
 )  # zh only
-"""Of the sub-district, for all its communities."""
+"""The sub-district's duty list."""
 SERVICES = (
     "服务 居民怎么说 哪一种 给谁 怎么办 在哪里 责任单位",
     "长者饭堂 吃饭、食堂、送餐 增益 60岁以上的居民 带身份证登记，当天就能吃 党群服务中心一楼 社区工作站",
@@ -22,15 +22,16 @@ SERVICES = (
     "四点半课堂 放学、接孩子、作业 增益 小学生 学期开始时报名 党群服务中心二楼 社区工作站",
     "法律咨询 律师、打官司、合同 基本 所有居民 每周三下午直接来，或者网上提问 党群服务中心一楼 社区法律顾问",
 )  # zh only
-"""Of Lianhua."""
+"""Lianhua's service list."""
 
 
 def publish(stage: Stage) -> None:
-    """The officer brings the duties, a worker the services: rows copied out of a spreadsheet."""
+    """Publish the demo's duty and service lists by pasting their rows."""
     subdistrict = COMMUNITY.partition("-")[0]
     stage.by("officer").submit(f"/c/{subdistrict}/duties/bring", pasted=_rows(DUTIES))
     stage.by("worker1").submit(f"/c/{COMMUNITY}/services/bring", pasted=_rows(SERVICES))
 
 
 def _rows(lines: tuple[str, ...]) -> str:
+    """Convert space-separated lines to tab-separated text, as pasted from a spreadsheet."""
     return "\n".join("\t".join(line.split(" ")) for line in lines)

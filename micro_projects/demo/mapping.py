@@ -1,4 +1,4 @@
-"""Where the demo's proposals lie: on a map of the made-up community, which is drawn into the open sea."""
+"""Map positions of the demo's proposals. The fictional map lies in the open sea."""
 
 from __future__ import annotations
 
@@ -19,17 +19,17 @@ POINTS = {
     "社区图书角增加大字书和听书机": (114505035, 21903070),
     "儿童滑梯换掉生锈的部件": (114510263, 21901354),
 }
-"""By title: longitude and latitude in millionths of a degree. What concerns everybody lies nowhere."""
+"""Longitude and latitude in millionths of a degree, by title. Community-wide proposals have none."""
 
 
 def put_on_map(stage: Stage, login: str, code: str, title: str) -> None:
-    """The author presses on the map, where the proposal lies somewhere."""
+    """Set a proposal's map position by a simulated click, if `POINTS` has one for its title."""
     if title not in POINTS:
         return
     visitor = stage.by(login)
     page = visitor.get(f"/proposals/{code}/point")
     x, y = _pixel(stage, POINTS[title])
-    # what a browser sends of a picture that was pressed
+    # what a browser sends for a click on an image input
     values = {**page.form("/point", frozenset({"width"})).values, "x": str(x), "y": str(y)}
     answer = visitor.client.post(page.path, data=values, headers={"Referer": page.url})
     if answer.status_code != 303:
@@ -37,7 +37,7 @@ def put_on_map(stage: Stage, login: str, code: str, title: str) -> None:
 
 
 def _pixel(stage: Stage, position: tuple[int, int]) -> tuple[int, int]:
-    """Where a position is in the picture as a phone shows it."""
+    """Return a position's pixel coordinates in the phone-sized map image."""
     with stage.app.app_context():
         map_ = map_queries.in_force(places.place(stage.cast.code).id)
     assert map_ is not None

@@ -1,4 +1,4 @@
-"""A session of the council as people hold it: called, checked in, opened, voted, closed, written down, signed."""
+"""Demo steps for a council session, from convening to signed minutes."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ PRESENT = 16
 """How many of the 21 members come."""
 Counts = tuple[int, int, int]
 Wish = Callable[[str], Counts]
-"""How many say yes, no, abstain to an item, given what its page says of it; the rest do not vote."""
+"""A function from an item's page text to its (yes, no, abstain) counts."""
 Debate = Callable[[Stage, str], None]
-"""How a free item is dealt with, from its first motion to its result."""
+"""A function that takes a free agenda item from its first motion to its result."""
 
 
 def hold(
@@ -28,7 +28,7 @@ def hold(
     topic: str = "",
     debate: Debate | None = None,
 ) -> str:
-    """Hold one session on everything that waits for it, and on a topic; its code, once its minutes stand."""
+    """Hold a council session on all pending items and an optional topic, sign its minutes and return its code."""
     code = call(stage, place, days, topic)
     check_in(stage, code)
     stage.by("moderator").submit(f"/sessions/{code}/chair", f"/sessions/{code}/open")
@@ -39,7 +39,7 @@ def hold(
 
 
 def call(stage: Stage, place: str, days: int, topic: str = "") -> str:
-    """Call it, `days` ahead, at three in the afternoon; with a topic, a resident asks for a seat to listen."""
+    """Convene a council session at 15:00 in `days` days, advance to it and return its code."""
     local = (stage.clock.at + timedelta(days=days)).astimezone(ZONE)
     at = local.replace(hour=15, minute=0, second=0, microsecond=0)
     page = stage.by("moderator").submit(
@@ -57,7 +57,7 @@ def call(stage: Stage, place: str, days: int, topic: str = "") -> str:
 
 
 def check_in(stage: Stage, code: str, present: int = PRESENT) -> None:
-    """The members come; the moderator ticks them off, the last one joins online by themselves."""
+    """Check `present` members in to the session, one of them online."""
     chair, moderator = f"/sessions/{code}/chair", stage.by("moderator")
     moderator.submit(chair, f"/sessions/{code}/begin")
     page = moderator.get(chair)
@@ -69,7 +69,7 @@ def check_in(stage: Stage, code: str, present: int = PRESENT) -> None:
 
 
 def decide_all(stage: Stage, code: str, wish: Wish, debate: Debate | None = None) -> None:
-    """Deal with each item in turn."""
+    """Open and vote on each remaining agenda item."""
     moderator, chair = stage.by("moderator"), f"/sessions/{code}/chair"
     while True:
         page = moderator.get(chair)
@@ -86,7 +86,7 @@ def decide_all(stage: Stage, code: str, wish: Wish, debate: Debate | None = None
 
 
 def put_first(stage: Stage, code: str, said: int = 6) -> None:
-    """Open the first item and call its vote, to which `said` members have answered."""
+    """Open the first agenda item, call its vote and record `said` yes votes without declaring the result."""
     moderator = stage.by("moderator")
     page = moderator.get(f"/sessions/{code}/chair")
     for start, end in (("items", "/open"), ("motions", "/call")):
@@ -99,7 +99,7 @@ def put_first(stage: Stage, code: str, said: int = 6) -> None:
 
 
 def go_on(stage: Stage, code: str, wish: Wish, dice: str = "254163") -> None:
-    """Take a session that is being held to its minutes, whatever was dealt with before."""
+    """Finish a session in progress: vote on the remaining items, close it and sign the minutes."""
     chair = f"/sessions/{code}/chair"
     page = stage.by("moderator").get(chair)
     if first(page, f"/sessions/{code}/motions/", "/declare"):
@@ -110,7 +110,7 @@ def go_on(stage: Stage, code: str, wish: Wish, dice: str = "254163") -> None:
 
 
 def speak(stage: Stage, code: str) -> Page:
-    """Two members ask for the floor on their phones; the chair gives it to them in order."""
+    """Have two members request and get the floor; return the chair's page."""
     moderator, chair, seat = stage.by("moderator"), f"/sessions/{code}/chair", f"/sessions/{code}/seat"
     for login in ("council02", "council03"):
         page = stage.by(login).get(seat)
@@ -126,7 +126,7 @@ def speak(stage: Stage, code: str) -> Page:
 
 
 def vote(stage: Stage, code: str, page: Page, wish: Wish) -> None:
-    """Call the vote on the open motion, record what members say, declare."""
+    """Call the vote on the open motion, record the counts from `wish` and declare the result."""
     calling = first(page, f"/sessions/{code}/motions/", "/call")
     assert calling is not None, page.text
     counts = wish(page.text)
@@ -136,11 +136,11 @@ def vote(stage: Stage, code: str, page: Page, wish: Wish) -> None:
 
 
 def record(stage: Stage, code: str, page: Page, counts: Counts) -> None:
-    """Record what members say to the motion being voted on, then declare."""
+    """Record the (yes, no, abstain) counts for the motion being voted on and declare the result."""
     moderator, chair = stage.by("moderator"), f"/sessions/{code}/chair"
     recording = first(page, f"/sessions/{code}/motions/", "/votes")
     if recording is None:
-        return  # too few were left: passed on
+        return  # too few members remain, so the item was passed on
     for choice, count in zip(("yes", "no", "abstain"), counts, strict=True):
         waiting = page.form(recording).choices.get("member", []) if first(page, recording, "") else []
         if count and waiting:
@@ -151,7 +151,7 @@ def record(stage: Stage, code: str, page: Page, counts: Counts) -> None:
 
 
 def sign(stage: Stage, code: str, dice: str) -> None:
-    """Draw two signers with dice thrown in the room, then all three sign."""
+    """Draw two signers with the number `dice` and have them and the moderator sign the minutes."""
     minutes = f"/sessions/{code}/minutes"
     stage.by("moderator").submit(minutes, f"/sessions/{code}/lot")
     stage.clock.forward(timedelta(minutes=6))
@@ -170,7 +170,7 @@ def sign(stage: Stage, code: str, dice: str) -> None:
 
 
 def first(page: Page, start: str, end: str) -> str | None:
-    """The address of the first form that begins with `start` and ends with `end`."""
+    """Return the path of the page's first form whose action starts with `start` and ends with `end`, or None."""
     from urllib.parse import urlsplit
 
     for form in page.forms:

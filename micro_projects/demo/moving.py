@@ -1,6 +1,6 @@
-"""A community is taken to its next station while the demo is served: one at a time, and everybody sees how far it is.
+"""Advance a demo community to its next stage in a background thread while the demo is served.
 
-Where each community stands is kept in HOME, so that the bar above every page costs no statement.
+Progress and stages are stored in files in the home folder, so the banner needs no query.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from micro_projects.web.transactions import begin_write
 
 log = logging.getLogger(__name__)
 PROGRESS, STUCK = "demo_progress", "demo_stuck"
-"""Files in HOME: what is being played · what was played last when it got stuck."""
+"""Files in the home folder: the running simulation's log, and the log of one that failed."""
 CLOCK_SET = Refusal(
     "demo_clock_set",
     N_("演示的时间是启动时指定的，不能往前拨。"),
@@ -34,7 +34,7 @@ CLOCK_SET = Refusal(
 
 
 def write_stands(app: Flask) -> None:
-    """Look where the communities stand, and keep it."""
+    """Determine each demo community's stage and write it to the home folder."""
     from micro_projects.demo import stations
 
     found = [asdict(one) for one in stations.survey(app)]
@@ -43,7 +43,7 @@ def write_stands(app: Flask) -> None:
 
 
 def played(home: Path) -> list[str] | None:
-    """What was played so far, a line each; None when nothing is being played."""
+    """Return the progress lines of the running simulation, or None if none is running."""
     try:
         return (home / PROGRESS).read_text(encoding="utf-8").splitlines()
     except FileNotFoundError:
@@ -51,17 +51,19 @@ def played(home: Path) -> list[str] | None:
 
 
 def stuck(home: Path) -> list[str]:
-    """What was played last, where it got stuck."""
+    """Return the progress lines of the last failed simulation, or an empty list."""
     return (home / STUCK).read_text(encoding="utf-8").splitlines() if (home / STUCK).exists() else []
 
 
 def can_move(app: Flask) -> bool:
-    """Whether the demo's time can be moved on: not where CLOCK sets it."""
+    """Return whether the demo's clock can be advanced, which it cannot if the CLOCK setting fixes it."""
     return isinstance(app.extensions["clock"], KeptClock)
 
 
 def begin(app: Flask, place: str) -> bool:
-    """Play a community to its next station, beside whatever else is served; False while another one is played."""
+    """Start simulating a community's next stage in a background thread; return False if a simulation is already
+    running.
+    """
     require(can_move(app), CLOCK_SET)
     home: Path = app.extensions["settings"].home
     try:
@@ -74,27 +76,28 @@ def begin(app: Flask, place: str) -> bool:
 
 
 def forget(home: Path) -> None:
-    """Nobody plays any more: the server was stopped meanwhile."""
+    """Mark a simulation that was interrupted by a server stop as failed."""
     progress = home / PROGRESS
     if progress.exists():
         progress.replace(home / STUCK)
 
 
 class Served(KeptClock):
-    """The demo's clock while it is served: nobody was away when it is moved, so no outage is found."""
+    """The demo's clock while it is served. Advancing it does not register as an outage."""
 
     def __init__(self, file: Path, app: Flask) -> None:
         super().__init__(file)
         self.app = app
 
     def set(self, at: datetime) -> None:
-        """Move the time and, before anybody else acts, what was last seen."""
+        """Set the time and update the heartbeat in the same write transaction."""
         with self.app.app_context(), begin_write():
             super().set(at)
             db.session.execute(update(Heartbeat).values(seen_at=self.now()))
 
 
 def _play(app: Flask, place: str) -> None:
+    """Simulate a community's next stage, recording progress or failure in the home folder."""
     from micro_projects.demo import stations
     from micro_projects.demo.browsing import browser
     from micro_projects.demo.stage import Stage
@@ -103,6 +106,7 @@ def _play(app: Flask, place: str) -> None:
     progress: Path = settings.home / PROGRESS
 
     def say(line: str) -> None:
+        """Append a line to the progress file."""
         with progress.open("a", encoding="utf-8") as told:
             told.write(f"{line}\n")
 

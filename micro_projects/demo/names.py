@@ -1,4 +1,4 @@
-"""Names of people who do not exist, the same every time."""
+"""Deterministic fictional names."""
 
 from __future__ import annotations
 
@@ -14,6 +14,6 @@ _GIVEN = (
 
 
 def names(count: int, start: int = 0) -> list[str]:
-    """`count` different names, beginning with the `start`-th."""
+    """Return `count` distinct fictional names, starting at offset `start`."""
     every = (_SURNAMES[(7 * n + n // 40) % len(_SURNAMES)] + _GIVEN[n % len(_GIVEN)] for n in range(10_000))
     return list(islice(dict.fromkeys(every), start, start + count))

@@ -1,4 +1,4 @@
-"""What neighbours report about finished projects: a defect that the firm mends, a question that is still open."""
+"""Demo steps for service requests about finished projects."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from micro_projects.extensions import db
 
 
 def mend(stage: Stage, code: str, contractor: str) -> None:
-    """A defect under warranty: reported with a photo, mended by the firm, confirmed by who reported it."""
+    """Simulate a warranty defect that is reported, repaired and confirmed."""
     page = stage.by("resident21").submit(
         f"/matters/new?about={code}",
         "/matters/new",
@@ -26,7 +26,7 @@ def mend(stage: Stage, code: str, contractor: str) -> None:
 
 
 def wonder(stage: Stage) -> None:
-    """Something is reported that nobody has answered yet."""
+    """Submit a service request about the first project and leave it unanswered."""
     with stage.app.app_context():
         code = db.session.scalars(select(Project).order_by(Project.id).limit(1)).one().code
     page = stage.by("resident33").submit(

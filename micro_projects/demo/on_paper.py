@@ -1,4 +1,4 @@
-"""P11 on paper: three residents without an account vote at the counter; two workers read the box, a third settles."""
+"""Demo steps for paper voting (P11): three ballots, double entry and one resolved difference."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import RoundVoter
 
 READ_FIRST, READ_SECOND, SETTLED = ("1 2", "2", "1"), ("1 2", "2", "0"), "1"
-"""What is typed for each ballot: the last one is read differently, and settled."""
+"""The marks typed for each ballot; the last differs between the two entries."""
 
 
 def without_account(round_id: int, most: int, after: int = 0) -> list[tuple[str, str]]:
-    """Voters who have no account, but the first `after`: household and the entry's code."""
+    """Return (household, roll code) of up to `most` voters without an account, skipping the first `after`."""
     query = (
         select(RollEntry.household, RollEntry.code)
         .join(RoundVoter, RoundVoter.entry_id == RollEntry.id)
@@ -31,7 +31,7 @@ def without_account(round_id: int, most: int, after: int = 0) -> list[tuple[str,
 
 
 def hand_in(stage: Stage, code: str) -> None:
-    """Print a sheet for each, hand them out, register their stubs."""
+    """Print paper ballots, issue them to three voters and register their stubs."""
     worker, paper = stage.by("worker1"), f"/rounds/{code}/paper"
     with stage.app.app_context():
         voters = without_account(queries.round_or_404(code).id, len(READ_FIRST))
@@ -48,7 +48,7 @@ def hand_in(stage: Stage, code: str) -> None:
 
 
 def read(stage: Stage, code: str) -> None:
-    """Open the box: read twice, one difference settled by a third, finished."""
+    """Enter the paper ballots twice, have a third worker resolve the difference and finish the count."""
     paper = f"/rounds/{code}/paper"
     with stage.app.app_context():
         box = paper_sheet_queries.serials(queries.round_or_404(code).id)

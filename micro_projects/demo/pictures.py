@@ -1,4 +1,4 @@
-"""Drawings where people would send photos."""
+"""Generated placeholder images for the demo."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from PIL import Image, ImageDraw
 
 
 def picture(code: str, number: int) -> bytes:
-    """A plain drawing instead of a photo: nothing in the demo pretends to be a real place."""
+    """Return a simple JPEG drawing, determined by `code` and `number`, to use in place of a photo."""
     tone = (sum(map(ord, code)) * 37 + number * 53) % 360
     image = Image.new("HSV", (960, 640), (tone * 255 // 360, 40, 225))
     draw = ImageDraw.Draw(image)

@@ -12,7 +12,7 @@ STANDS = "demo_stands.json"
 
 @dataclass(frozen=True, slots=True)
 class Stand:
-    """Where a community stands, and the page where a visitor can do something there."""
+    """A demo community's current stage and the URL where a visitor can take part."""
 
     place: str
     name: str
@@ -20,11 +20,11 @@ class Stand:
     station: str
     url: str
     visitor: str
-    """How the resident signs in whom a visitor plays."""
+    """The login of the resident that a visitor signs in as."""
 
 
 def stands(home: Path) -> list[Stand]:
-    """Every community's station, as it was written last."""
+    """Return the stored stage of each demo community; empty if none is stored."""
     try:
         return [Stand(**one) for one in json.loads((home / STANDS).read_text(encoding="utf-8"))]
     except FileNotFoundError:

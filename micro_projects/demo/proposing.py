@@ -1,4 +1,4 @@
-"""P1–P5 and what a notice asks of people: proposals drafted, submitted, seconded, screened; sheets on the board."""
+"""Demo steps for proposing, seconding and screening (P1–P5), and for completing public notices."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from micro_projects.disclosure.log import queries as notices
 
 
 def propose(stage: Stage, base: str, author: str, idea: Idea, **behalf: str) -> str:
-    """P1, P2: write it, look at what is similar, submit; its code."""
+    """Draft and submit a proposal as `author` and return its code (P1, P2)."""
     page = stage.by(author).submit(
         f"{base}/proposals/new",
         title=idea.title,
@@ -36,14 +36,14 @@ def propose(stage: Stage, base: str, author: str, idea: Idea, **behalf: str) -> 
 
 
 def second(stage: Stage, code: str, seconders: Sequence[str]) -> None:
-    """P3: distinct residents second it."""
+    """Second a proposal as each of the given residents (P3)."""
     for login in seconders:
         stage.by(login).submit(f"/proposals/{code}", "/second")
     stage.step("P3", f"{len(seconders)} 人附议", f"/proposals/{code}")
 
 
 def screen(stage: Stage, code: str, *, ground: str = "", reason: str) -> None:
-    """P4: prepared by a worker, decided by the officer with a reason."""
+    """Screen a proposal, rejecting it if `ground` is given (P4)."""
     path = f"/proposals/{code}/screening"
     stage.by("worker1").submit(path, "/screening/prepare", ground=ground, note="材料齐全，地点已到现场核对。")
     page = stage.by("officer").submit(
@@ -54,12 +54,14 @@ def screen(stage: Stage, code: str, *, ground: str = "", reason: str) -> None:
 
 @accept_code_keyword
 def see_through(stage: Stage, *codes: str, board: str = "社区公告栏（莲花路 18 号门口）") -> Page:
-    """Notices' days: on the board together, run to their last minute, letter box looked into, gates opened."""
+    """Take notices through posting, their period and the mailbox check until they are released; return the last
+    one's page.
+    """
     worker = stage.by("worker1")
     for code in codes:
         stage.until(partial(is_posted, stage, code), 30, f"notice {code}")
         stage.stand(f"/notices/{code}")
-    stage.go(stage.clock.at + timedelta(minutes=10))  # signed, and their sheets made
+    stage.go(stage.clock.at + timedelta(minutes=10))  # time to sign and print them
     for code in codes:
         photo = {"photo": ("board.jpg", picture(code, 0), "image/jpeg")}
         worker.submit(f"/notices/{code}/report", files=photo, board=board, photo_alt=f"贴在{board}的公示")
@@ -72,13 +74,13 @@ def see_through(stage: Stage, *codes: str, board: str = "社区公告栏（莲�
 
 
 def is_posted(stage: Stage, code: str) -> bool:
-    """Whether the clock posted it yet."""
+    """Return whether the notice with this code has been posted."""
     with stage.app.app_context():
         return notices.posted(code)
 
 
 def _instants(stage: Stage, code: str) -> tuple[datetime, datetime]:
-    """When a notice ends and when its gate opens, as its page says."""
+    """Return when a notice ends and when it releases its subjects."""
     with stage.app.app_context():
         one = notices.notice(code)
         assert one.ends_at is not None

@@ -1,4 +1,4 @@
-"""P10–P14: the round, its ballots, the council's adoption, the sub-district's approval."""
+"""Demo steps for the residents' vote and approval (P10–P14)."""
 
 from __future__ import annotations
 
@@ -15,20 +15,20 @@ VOTERS = [f"resident{n:02d}" for n in range(1, 61)] + [f"council{n:02d}" for n i
 
 
 def state_of(stage: Stage, code: str) -> str:
-    """A round's state; empty before there is one."""
+    """Return a voting round's state, or an empty string if it does not exist yet."""
     with stage.app.app_context():
         found = subjects.subject("round", code)
         return rounds.by_id(found.id).state if found else ""
 
 
 def closing(stage: Stage, code: str) -> datetime:
-    """A round's closing minute."""
+    """Return a voting round's closing time."""
     with stage.app.app_context():
         return rounds.round_or_404(code).closes_at
 
 
 def vote(stage: Stage, code: str, liked: dict[str, Idea], voters: int = 56) -> None:
-    """P10, P11: opened by the clock; residents vote, three on paper, two by code; closed, read, opened, counted."""
+    """Simulate a round from opening to count, with online, paper, letter and booth votes (P10, P11)."""
     stage.until(lambda: state_of(stage, code) == "open", 60, f"round {code} opens")
     stage.step("P10", "投票轮次冻结并开放", f"/rounds/{code}")
     stage.go(stage.clock.at + timedelta(hours=10))
@@ -48,12 +48,13 @@ def vote(stage: Stage, code: str, liked: dict[str, Idea], voters: int = 56) -> N
 
 
 def _choose(chance: Random, liked: dict[str, Idea]) -> list[str]:
+    """Pick two or three proposal codes at random, weighted by popularity."""
     weighed = sorted(liked, key=lambda code: chance.random() * (1 + liked[code].liked), reverse=True)
     return weighed[: chance.choice((2, 3, 3))]
 
 
 def cast(stage: Stage, code: str, login: str, choices: list[str]) -> None:
-    """Choose, look again, cast."""
+    """Cast and confirm an online ballot as `login`."""
     voter = stage.by(login)
     page = voter.submit(f"/rounds/{code}/vote", "/vote", choices=choices)
     page = voter.send(page, "/ballot")
@@ -62,7 +63,7 @@ def cast(stage: Stage, code: str, login: str, choices: list[str]) -> None:
 
 
 def approve(stage: Stage, code: str, number: int, *, ground: str = "", reason: str = "") -> None:
-    """P14: the officer records the sub-district meeting's decision."""
+    """Approve a proposal as the officer, or refuse it if `ground` is given (P14)."""
     page = stage.by("officer").submit(
         f"/proposals/{code}/decision",
         approved="no" if ground else "yes",

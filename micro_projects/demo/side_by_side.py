@@ -1,4 +1,4 @@
-"""Several communities' stories under one clock: whoever waits for the earliest moment plays on."""
+"""Interleave several communities' scripts on one clock; the one waiting for the earliest time runs next."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ Story = Callable[[Stage], object]
 
 
 class _Part(Stage):
-    """One story's stage: letting time pass gives the others their turn until then."""
+    """The `Stage` of one script, which yields to the others whenever it advances time."""
 
     def __init__(self, around: Stage, cast: Cast, company: _Company) -> None:
         super().__init__(around.app, around.clock, around.connect, around.password, around.say, cast)
@@ -21,14 +21,14 @@ class _Part(Stage):
         self.wakes = around.clock.at
 
     def go(self, at: datetime, at_most: timedelta = timedelta(days=1)) -> None:
-        """Wait until `at`; whoever is next lets the time pass for all."""
+        """Let the other scripts run until this one is next, then advance the clock to `at`."""
         self.wakes = max(at, self.clock.at)
         self.company.pass_on(self)
         super().go(at, at_most)
 
 
 class _Company:
-    """Threads of which one plays at a time: the clock, the files and the database are everybody's."""
+    """Coordinates script threads so that only one runs at a time, as they share the clock and database."""
 
     def __init__(self) -> None:
         self.parts: list[_Part] = []
@@ -37,7 +37,7 @@ class _Company:
         self._playing: _Part | None = None
 
     def begin(self, part: _Part, story: Story) -> None:
-        """Play one story, once it is its turn, and leave."""
+        """Run one script when it is scheduled, record any failure and hand over to the next."""
         try:
             self._await(part)
             story(part)
@@ -50,29 +50,31 @@ class _Company:
             part.close()
 
     def start(self) -> None:
-        """Let the first one play."""
+        """Let the earliest script run."""
         with self._turn:
             self._next()
 
     def pass_on(self, part: _Part) -> None:
-        """Give the turn away, and wait for the next one."""
+        """Hand control to the earliest waiting script and block until `part` is scheduled again."""
         with self._turn:
             self._next()
         self._await(part)
 
     def _await(self, part: _Part) -> None:
+        """Block until `part` is scheduled. Raises `RuntimeError` if another script failed."""
         with self._turn:
             self._turn.wait_for(lambda: self._playing is part)
             if self.failed:
                 raise RuntimeError("another community's story got stuck")
 
     def _next(self) -> None:
+        """Schedule the script with the earliest wake-up time."""
         self._playing = min(self.parts, key=lambda one: one.wakes, default=None)
         self._turn.notify_all()
 
 
 def play(stage: Stage, stories: Sequence[tuple[Cast, datetime, Story]]) -> None:
-    """Play each community's story from its own moment on; what a story fails with is raised."""
+    """Run each community's script from its start time, interleaved, and re-raise the first failure."""
     company = _Company()
     for cast, begins, _ in stories:
         part = _Part(stage, cast, company)
@@ -93,7 +95,10 @@ def play(stage: Stage, stories: Sequence[tuple[Cast, datetime, Story]]) -> None:
 
 
 def _from(begins: datetime, story: Story) -> Story:
+    """Wrap a script so that it first advances to `begins`."""
+
     def play_from(stage: Stage) -> None:
+        """Advance to the start time, then run the script."""
         stage.go(begins)
         story(stage)
 

@@ -1,7 +1,7 @@
-"""The demo as it was played once and is kept in the repository: unpacked and migrated instead of played again.
+"""Pack and unpack the demo snapshot, which is loaded instead of simulating the demo again.
 
-Its log is signed, so no date in it can be moved: whoever loads it lives at the instant it was left (`KeptClock`).
-Its keys are in the archive, where everybody can read them; a demo proves nothing.
+Its log is signed, so its dates cannot be moved: the clock resumes where the snapshot ends (`KeptClock`). Its keys
+are in the archive and therefore public.
 """
 
 from __future__ import annotations
@@ -21,16 +21,16 @@ from micro_projects.demo.positions import STANDS
 
 FILE = Path(__file__).with_name("snapshot.tar.xz")
 PASSWORD = "micro-projects-demo"
-"""Everybody's."""
+"""The password of every demo account."""
 DATABASE, KEYS, FILES = "micro-projects.sqlite3", "keys", "files"
 LEFT = "left.json"
-"""In the archive: when the story was left, and what played it."""
+"""The archive member that holds the snapshot's end time and script hash."""
 _AROUND = ("browsing", "filling", "guide", "moving", "positions", "snapshot")
-"""Beside the scripts: what keeps and serves what they played."""
+"""Modules left out of the script hash, since they only store and serve the demo."""
 
 
 def script() -> str:
-    """A hash of what the story is made of: the scripts beside this file, and the rules' usual values."""
+    """Return a hash of the demo scripts and the default cycle rules."""
     found = hashlib.sha256(repr(Pack()).encode())
     for path in sorted(Path(__file__).parent.glob("*.py")):
         if path.stem not in _AROUND:
@@ -39,14 +39,14 @@ def script() -> str:
 
 
 def is_stale(file: Path = FILE) -> bool:
-    """Whether another script or other rules played it: it still opens, but shows what was usual then."""
+    """Return whether the snapshot was made with different scripts or default rules. A stale snapshot still opens."""
     with lzma.open(file) as packed, tarfile.open(fileobj=packed, mode="r|") as archive:
         told = next(json.loads(_body(archive, member)) for member in archive if member.name == LEFT)
     return bool(told["script"] != script())
 
 
 def pack(home: Path, database: Path, at: datetime, file: Path = FILE) -> None:
-    """Keep a played home folder and its database, left at the instant `at`; nobody may be writing."""
+    """Archive a demo's database, keys and files with its end time `at`. Nothing may be writing meanwhile."""
     compact = home / "compact.sqlite3"
     compact.unlink(missing_ok=True)
     with sqlite3.connect(database) as source:
@@ -64,7 +64,10 @@ def pack(home: Path, database: Path, at: datetime, file: Path = FILE) -> None:
 
 
 def unpack(home: Path, elsewhere: Mapping[str, Path] | None = None, file: Path = FILE) -> datetime:
-    """Put everything into `home`, but DATABASE or FILES where they are told to lie; when the story was left."""
+    """Extract the snapshot into `home` and return its end time.
+
+    `elsewhere` overrides the database or files location.
+    """
     at = {name: home / name for name in (DATABASE, KEYS, FILES)} | dict(elsewhere or {})
     with lzma.open(file) as packed, tarfile.open(fileobj=packed, mode="r|") as archive:
         told = {}
@@ -82,6 +85,7 @@ def unpack(home: Path, elsewhere: Mapping[str, Path] | None = None, file: Path =
 
 
 def _stored(home: Path) -> Iterator[tuple[str, Path]]:
+    """Yield (archive name, path) of the stage file, keys and uploads to pack."""
     if (home / STANDS).exists():
         yield STANDS, home / STANDS
     for folder in (KEYS, FILES):
@@ -91,13 +95,14 @@ def _stored(home: Path) -> Iterator[tuple[str, Path]]:
 
 
 def _named(name: str, size: int) -> tarfile.TarInfo:
-    """Without owners and dates of whoever packs."""
+    """Return a tar header without the packer's owner and dates."""
     entry = tarfile.TarInfo(name)
     entry.size, entry.mode = size, 0o600
     return entry
 
 
 def _body(archive: tarfile.TarFile, member: tarfile.TarInfo) -> bytes:
+    """Read the contents of an archive member."""
     body = archive.extractfile(member)
     assert body is not None, "the kept demo holds files only"
     return body.read()

@@ -1,4 +1,4 @@
-"""The stage a script of the year is played on: visitors, a clock that is moved by hand, and somebody who watches."""
+"""The context that demo scripts run in: simulated users, a controllable clock and a progress callback."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ Say = Callable[[str], object]
 
 
 class Stage:
-    """An application, its clock, and its visitors. `connect` opens a fresh browser; `say` hears each step."""
+    """An application with its clock and simulated users.
+
+    `connect` creates an HTTP client; `say` receives progress lines.
+    """
 
     def __init__(
         self,
@@ -38,11 +41,11 @@ class Stage:
         self.say = say
         self.cast = cast
         self.stand: Say = lambda path: None
-        """Told when people stand somewhere worth a look, with its address: a copy can be kept of that moment."""
+        """Called with a URL path at notable moments, so that a caller can snapshot the state."""
         self._visitors: dict[str, Visitor] = {}
 
     def by(self, login: str) -> Visitor:
-        """Who plays `login` in this community; an empty name is a visitor without an account."""
+        """Return the signed-in simulated user for a script login; an empty login gives an anonymous visitor."""
         login = self.cast.login(login)
         if login not in self._visitors:
             visitor = Visitor(self.connect(), login)
@@ -50,13 +53,13 @@ class Stage:
         return self._visitors[login]
 
     def step(self, rule: str, what: str, page: Page | str) -> None:
-        """Say that a step of the procedure was taken, and where it can be seen."""
+        """Report a completed procedure step with its rule number, time and URL."""
         where = page if isinstance(page, str) else page.path
         at = self.clock.at.astimezone(ZONE)
         self.say(f"{rule:<5} {at:%Y-%m-%d %H:%M}  {what}  {where}")
 
     def go(self, at: datetime, at_most: timedelta = timedelta(days=1)) -> None:
-        """Let time pass until `at`; at least every `at_most` what is due is done, signed and printed."""
+        """Advance the clock to `at` in steps of `at_most`, running scheduled jobs, signing and printing after each."""
         while True:
             self.clock.move_to(min(at, self.clock.at + at_most))
             tick(self.app)
@@ -66,11 +69,11 @@ class Stage:
                 return
 
     def pass_days(self, days: int) -> None:
-        """Let `days` pass."""
+        """Advance the clock by `days` days, running scheduled jobs."""
         self.go(self.clock.at + timedelta(days=days))
 
     def until(self, there: Callable[[], bool], most_days: int, what: str) -> None:
-        """Let days pass until `there`; RuntimeError when it does not come to that."""
+        """Advance day by day until `there()` is true. Raises `RuntimeError` after `most_days`."""
         for _ in range(most_days):
             if there():
                 return
@@ -78,12 +81,12 @@ class Stage:
         raise RuntimeError(f"after {most_days} days still not: {what}")
 
     def to_hour(self, hour: int, days: int = 0) -> None:
-        """Go to `hour` o'clock, `days` from today (tomorrow when that is past)."""
+        """Advance to `hour` o'clock `days` days from today, or a day later if that time has passed."""
         local = self.clock.at.astimezone(ZONE)
         at = datetime.combine(local.date() + timedelta(days=days), time(hour), ZONE)
         self.go(at if at > local else at + timedelta(days=1))
 
     def close(self) -> None:
-        """Close every browser."""
+        """Close the HTTP clients of all simulated users."""
         for visitor in self._visitors.values():
             visitor.client.close()

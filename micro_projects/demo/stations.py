@@ -1,4 +1,4 @@
-"""The stations of a community's year, each reached from wherever the one before was left, by the tour's own script."""
+"""The stages of a demo cycle, and the scripts that advance a community from each to the next."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ from micro_projects.voting.rounds import queries as rounds
 
 KNOWN = {idea.title: idea for idea in (*LAST_YEAR, *THIS_YEAR, *GUIYUAN_IDEAS, *MEILIN_IDEAS)}
 VISITOR = "resident60"
-"""The part that whoever looks at the demo plays."""
+"""The script login that demo visitors use."""
 _BUILT = {"settled", "evaluating", "closed", "closed_with_reservations", "terminated"}
 PATIENCE = 90
-"""Days that are let pass at most until a station is reached."""
+"""Maximum days to wait for a stage."""
 
 
 def again(stage: Stage, year: int) -> Year:
-    """The year as it stands in the database, with what visitors proposed."""
+    """Rebuild a `Year` script from the database, including proposals made by visitors."""
     found = Year(stage, year)
     with stage.app.app_context():
         cycle = cycles.cycle(stage.cast.code, year)
@@ -38,6 +38,7 @@ def again(stage: Stage, year: int) -> Year:
 
 
 def _idea(code: str) -> Idea:
+    """Return the scripted `Idea` for a proposal, or a minimal one if a visitor wrote it."""
     one = proposals.by_code(code)
     text = proposals.text_of(proposals.version(one.id, one.version))
     price = max(text.estimate.fen // 100, 1)
@@ -45,7 +46,7 @@ def _idea(code: str) -> Idea:
 
 
 def standing(app: Flask, of: Cast, year: int) -> str:
-    """The station a community stands at: a key of `NEXT`."""
+    """Return the current stage of a community's cycle, a key of `NEXT`."""
     with app.app_context():
         cycle = cycles.cycle(of.code, year)
         states = proposals.states(cycle.id)
@@ -58,18 +59,19 @@ def standing(app: Flask, of: Cast, year: int) -> str:
         return "in_use" if works <= _BUILT else "building"
     if found:
         return "decided" if "adopted" in found else "counted" if "counted" in found else "voting"
-    if live or states & {"advanced", "not_advanced", "on_ballot"}:  # on no ballot: its round is void
+    # ``on_ballot`` here means its round was voided
+    if live or states & {"advanced", "not_advanced", "on_ballot"}:
         return "council"
     return "talking" if "deliberating" in states else "proposing"
 
 
 def _approved(cycle_id: int) -> list[str]:
-    """The codes of a cycle's approved proposals, which are its projects'."""
+    """Return the codes of a cycle's approved proposals, which are also its project codes."""
     return [one.code for one in proposals.of_cycle(cycle_id) if one.state == "approved"]
 
 
 def _round(app: Flask, of: Cast, year: int) -> str:
-    """The code of the round that counts; while there is none, of the one to come."""
+    """Return the code of the cycle's latest valid round, or of the next round if there is none."""
     with app.app_context():
         every = rounds.of_cycle(cycles.cycle(of.code, year).id)
         counting = (one.code for one in reversed(every) if one.state != "void")
@@ -77,13 +79,13 @@ def _round(app: Flask, of: Cast, year: int) -> str:
 
 
 def _live_session(place_id: int) -> str:
-    """The code of the session that is being held; empty when none is."""
+    """Return the code of the community's council session in progress, or an empty string."""
     newest = sessions.sessions(place_id, 0, 3)
     return next((one.code for one in newest if one.state == "open"), "")
 
 
 def to_talks(year: Year) -> None:
-    """P3–P5: what has come in is seconded, screened and disclosed."""
+    """Advance to deliberation: second, screen and publish the submitted proposals (P3–P5)."""
     stage = year.stage
     for code in year.in_state("submitted"):
         _find_seconders(year, code)
@@ -94,6 +96,7 @@ def to_talks(year: Year) -> None:
 
 
 def _find_seconders(year: Year, code: str) -> None:
+    """Have residents second a proposal until it has enough seconds."""
     for n in range(11, 40):
         if not year.in_state("submitted") or code not in year.in_state("submitted"):
             return
@@ -104,7 +107,7 @@ def _find_seconders(year: Year, code: str) -> None:
 
 
 def to_council(year: Year) -> None:
-    """P6–P8: priced by the officer, talked about; the council sits and votes on the first."""
+    """Advance to a council session that is voting on its first item (P6–P8)."""
     stage = year.stage
     for n, code in enumerate(year.in_state("deliberating")):
         idea = year.codes[code]
@@ -120,7 +123,7 @@ def to_council(year: Year) -> None:
 
 
 def to_vote(year: Year) -> None:
-    """P8–P10: the council ends its session, what it decided is disclosed, conditions are met, the vote opens."""
+    """Finish the council session, its notice and the ballot conditions, and open the vote (P8–P10)."""
     stage = year.stage
     with stage.app.app_context():
         live = _live_session(places.place(stage.cast.code).id)
@@ -128,7 +131,7 @@ def to_vote(year: Year) -> None:
         meeting.go_on(stage, live, lambda text: (13, 2, 1))
     elif year.in_state("deliberating"):
         live = meeting.hold(stage, stage.cast.code, lambda text: (13, 2, 1))
-    if not year.in_state("on_ballot"):  # else the vote is held again
+    if not year.in_state("on_ballot"):  # otherwise this is a repeat vote
         stage.step("P8", "议事会逐项表决", f"/sessions/{live}")
         proposing.see_through(stage, f"{year.code}-D2")
     for code in year.in_state("advanced"):
@@ -139,28 +142,28 @@ def to_vote(year: Year) -> None:
 
 
 def to_count(year: Year) -> None:
-    """P11: the neighbours vote, the box is read, the ballots are counted."""
+    """Cast the residents' ballots and count the round (P11)."""
     liked = {code: year.codes[code] for code in year.in_state("on_ballot")}
     resolving.vote(year.stage, _round(year.stage.app, year.stage.cast, year.year), liked, voters=40)
 
 
 def to_approval(year: Year) -> None:
-    """P12–P14: adopted by the council, disclosed, approved by the sub-district."""
+    """Adopt, publish and approve the vote's result (P12–P14)."""
     year.adopt()
 
 
 def to_building(year: Year) -> None:
-    """X1–X5: supervisors, quotations, contracts; the sites open."""
+    """Take the approved projects to the start of construction (X1–X5)."""
     carrying_out.build(year.stage, year.in_state("approved"))
 
 
 def to_use(year: Year) -> None:
-    """X5–X9: built, accepted, settled."""
+    """Complete, accept and settle the approved projects (X5–X9)."""
     carrying_out.hand_over(year.stage, year.in_state("approved"))
 
 
 def to_end(year: Year) -> None:
-    """X10 and C3: residents evaluate, the year ends."""
+    """Evaluate the projects and end the cycle (X10, C3)."""
     lessons = {code: idea.lesson for code, idea in year.codes.items()}
     carrying_out.look_back(year.stage, year.in_state("approved"), lessons, year.year)
 
@@ -176,16 +179,16 @@ NEXT: dict[str, Callable[[Year], None] | None] = {
     "in_use": to_end,
     "ended": None,
 }
-"""The stations in the order of the year, and how the next one is reached."""
+"""The stages in order, each with the function that advances to the next."""
 
 
 def cast(place: str) -> Cast:
-    """Who plays in a community."""
+    """Return the demo `Cast` of the community with this code."""
     return next(one for one in EVERY if one.code == place)
 
 
 def go_on(stage: Stage) -> None:
-    """Take a community's newest year to the next station."""
+    """Advance the community's newest cycle to its next stage, if there is one."""
     year = again(stage, _newest(stage.app, stage.cast))
     take = NEXT[standing(stage.app, stage.cast, year.year)]
     if take is not None:
@@ -193,7 +196,7 @@ def go_on(stage: Stage) -> None:
 
 
 def survey(app: Flask) -> Iterator[Stand]:
-    """Where every community stands."""
+    """Yield the current stage of every demo community."""
     for one in EVERY:
         year = _newest(app, one)
         station = standing(app, one, year)
@@ -203,6 +206,7 @@ def survey(app: Flask) -> Iterator[Stand]:
 
 
 def _newest(app: Flask, of: Cast) -> int:
+    """Return the year of a community's newest cycle."""
     with app.app_context():
         newest = cycles.newest(places.place(of.code).id)
         assert newest is not None, f"{of.code} has no story"
@@ -210,7 +214,7 @@ def _newest(app: Flask, of: Cast) -> int:
 
 
 def _page(app: Flask, of: Cast, year: int, station: str) -> str:
-    """Where a visitor can do what the station offers."""
+    """Return the URL path where a visitor can take part in the given stage."""
     base, round_ = f"/c/{of.code}/{year}", f"/rounds/{_round(app, of, year)}"
     if station == "council":
         with app.app_context():

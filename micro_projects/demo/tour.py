@@ -1,4 +1,4 @@
-"""`make tour`: a whole cycle on a throw-away copy, over HTTP, each step printed with its page's address."""
+"""`make tour`: simulate a complete cycle over HTTP on a temporary installation, printing each step."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ START = datetime.fromisoformat("2026-01-12T09:00+08:00")
 
 
 def tour(say: Say) -> int:
-    """Play it; 0 when every step was taken and doctor finds nothing wrong with it."""
+    """Run the tour and return its exit code: 0 if ``doctor`` finds nothing wrong afterwards, otherwise 1."""
     from micro_projects.ops.doctor import examine
 
     began = time.monotonic()
@@ -36,7 +36,7 @@ def tour(say: Say) -> int:
             year.play()
             year.release_retention()
             with stage.app.app_context():
-                # the retention is paid a year later, whose holidays nobody brings here
+                # retention is paid in a year with no holiday calendar loaded
                 findings = [one for one in examine(stage.app) if one.check != "holidays"]
             for finding in findings:
                 say(f"doctor: {finding.check}: {finding.what}")
@@ -48,7 +48,7 @@ def tour(say: Say) -> int:
 
 
 def open_stage(folder: Path, say: Say, database_url: str = ""):  # type: ignore[no-untyped-def]
-    """A founded application in `folder`, served on a free port of this machine, and the stage before it."""
+    """Set up a demo application in `folder`, serve it on a free local port and return (server, stage)."""
     from micro_projects.app import create_app
     from micro_projects.community.people.actions import hash_password
     from micro_projects.web.transactions import begin_write

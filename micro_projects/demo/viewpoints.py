@@ -1,4 +1,4 @@
-"""A conversation: residents answer on their phones and, beside a worker, at the counter; arguments on a card."""
+"""Demo steps for an opinion-gathering conversation and for arguments on a proposal."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ STATEMENTS = (
     "先试三个月，不行再改。",
 )
 CAMPS = ("adddddad", "aaaaaaad", "apddaaaa")
-"""What three kinds of neighbours say to each: a agree, d disagree, p cannot say."""
+"""The answers of three opinion groups to each statement: a = agree, d = disagree, p = pass."""
 SAYS = {"a": "agree", "d": "disagree", "p": "pass"}
 AT_COUNTER = 24
 
 
 def converse(stage: Stage, days: int = 12) -> str:
-    """The convener asks; two residents answer on their phones, the others come to the counter."""
+    """Open a conversation, submit answers online and at the counter, and return its URL path."""
     until = (stage.clock.at + timedelta(days=days)).astimezone(ZONE)
     page = stage.by("moderator").submit(
         f"/c/{stage.cast.code}/conversations/new",
@@ -49,7 +49,7 @@ def converse(stage: Stage, days: int = 12) -> str:
 
 
 def _said(n: int) -> dict[str, str]:
-    """One resident's answers: as their kind of neighbour, one of them differently."""
+    """Return resident `n`'s form answers: those of their opinion group, with one varied."""
     says = list(CAMPS[n % len(CAMPS)])
     says[n % len(says)] = "adp"[n % 3]
     return {f"statement-{number}": SAYS[one] for number, one in enumerate(says, 1)}
@@ -63,7 +63,7 @@ ARGUMENTS = (
 
 
 def argue(stage: Stage, code: str) -> None:
-    """Reasons for and against, and what others make of them."""
+    """Post arguments for and against a proposal and have residents rate them."""
     path = f"/proposals/{code}/arguments"
     for login, side, text in ARGUMENTS:
         page = stage.by(login).submit(f"/proposals/{code}/discussion", "/comments", stance=side, text=text)

@@ -1,6 +1,6 @@
-"""Somebody with a browser but no screen: reads pages, fills in their forms, presses their buttons.
+"""A simulated user who reads HTML pages and submits their forms.
 
-The demo and the tour are played by visitors only, so whatever they did a person can do.
+The demo and the tour act through it, so they do only what a real user can.
 """
 
 from __future__ import annotations
@@ -20,28 +20,28 @@ Value = str | list[str]
 
 
 class Stuck(Exception):  # noqa: N818 - said to whoever wrote the script
-    """A page did not offer what the script wanted, or refused it: where, and in which words."""
+    """Raised when a page lacks what the script expects or returns an error."""
 
 
 @dataclass(slots=True)
 class Form:
-    """A form of a page: where it goes, and what it holds before anybody types."""
+    """A parsed HTML form with its action and default values."""
 
     action: str
     method: str
     values: dict[str, Value] = field(default_factory=dict)
     offered: set[str] = field(default_factory=set)
-    """Names of everything that can be filled in or pressed."""
+    """The names of all fields and buttons."""
     choices: dict[str, list[str]] = field(default_factory=dict)
-    """What can be ticked or picked, by name."""
+    """The selectable values, by field name."""
 
 
 class Page:
-    """One answer, with its forms, headings and links."""
+    """An HTTP response with its parsed forms, heading and links."""
 
     def __init__(self, url: str, status: int, html: str, file: bytes = b"") -> None:
         self.file = file
-        """What was sent instead of a page."""
+        """The body of a non-HTML response."""
         self.url = url
         self.path = urlsplit(url).path
         self.status = status
@@ -49,33 +49,36 @@ class Page:
 
     @cached_property
     def _reader(self) -> _Reader:
-        """Most pages are only passed through on the way to the next: who looks at one reads it."""
+        """The parsed HTML; lazy because most pages are never inspected."""
         reader = _Reader(self.url)
         reader.feed(self.html)
         return reader
 
     @property
     def forms(self) -> list[Form]:
-        """Its forms, in order."""
+        """The page's forms, in order."""
         return self._reader.forms
 
     @property
     def links(self) -> list[str]:
-        """Where its links lead."""
+        """The absolute URLs of the page's links."""
         return self._reader.links
 
     @cached_property
     def text(self) -> str:
-        """The words of its main part."""
+        """The text of the ``main`` element, with whitespace collapsed."""
         return " ".join("".join(self._reader.texts).split())
 
     @cached_property
     def heading(self) -> str:
-        """Its first heading."""
+        """The text of the ``h1`` heading."""
         return " ".join("".join(self._reader.heading).split())
 
     def form(self, action: str = "", names: frozenset[str] = frozenset()) -> Form:
-        """The first form whose address ends with `action` and which offers all `names`."""
+        """Return the first form whose path ends with `action` and that has all fields `names`.
+
+        Raises `Stuck` if there is none.
+        """
         for form in self.forms:
             if urlsplit(form.action).path.endswith(action) and names <= form.offered and _is_own(form):
                 return form
@@ -85,7 +88,7 @@ class Page:
         )
 
     def link(self, part: str) -> str:
-        """The address of the first link that contains `part`."""
+        """Return the first link URL that contains `part`. Raises `Stuck` if there is none."""
         for url in self.links:
             if part in url:
                 return url
@@ -93,32 +96,32 @@ class Page:
 
 
 def _is_own(form: Form) -> bool:
-    """Not the frame's language and size switches."""
+    """Return whether a form belongs to the page itself rather than the base template's preference switches."""
     return not urlsplit(form.action).path.endswith("/preferences")
 
 
 class Visitor:
-    """A person with a browser, signed in or not."""
+    """A simulated user with an HTTP client, signed in or anonymous."""
 
     def __init__(self, client: httpx.Client, name: str = "") -> None:
         self.client = client
         self.name = name
 
     def sign_in(self, password: str) -> Visitor:
-        """Sign in as `name`."""
+        """Sign in with the login `name` and return this visitor."""
         self.submit("/sign-in", login=self.name, password=password)
         return self
 
     def get(self, path: str) -> Page:
-        """Open a page; `Stuck` unless it opens."""
+        """Fetch a page, following redirects. Raises `Stuck` on an error page."""
         return self._page(self.client.get(path, follow_redirects=True), f"{self.name} opens {path}")
 
     def submit(self, path: str, action: str = "", files: Any = None, **fields: Value) -> Page:
-        """Open a page, fill in its form (the one ending in `action` with these fields), press its button."""
+        """Fetch `path`, submit its form that ends in `action` with `fields`, and return the resulting page."""
         return self.send(self.get(path), action, files, **fields)
 
     def send(self, page: Page, action: str = "", files: Any = None, **fields: Value) -> Page:
-        """Fill in a form of an open page and send it."""
+        """Submit a form of `page` with `fields`, confirm any publication preview and return the resulting page."""
         names = frozenset(fields) | frozenset(files or ())
         form = page.form(action, names)
         values = {**form.values, **fields}
@@ -132,7 +135,7 @@ class Visitor:
         return self._read(self._page(answer, f"{self.name} sends {urlsplit(form.action).path}"))
 
     def _read(self, page: Page) -> Page:
-        """Where a page first shows what would be published: read it, and press its button."""
+        """Confirm the publication preview if `page` is one and return the result; otherwise return `page`."""
         if SEEN not in page.html:
             return page
         shown = next((form for form in page.forms if SEEN in form.offered), None)
@@ -147,7 +150,7 @@ class Visitor:
         return done
 
     def tries(self, path: str, action: str = "", **fields: Value) -> Page:
-        """Like `submit`, for what should be refused: whatever page comes back."""
+        """Submit a form as `submit` does, but return an error page instead of raising."""
         page = self.get(path)
         form = page.form(action, frozenset(fields))
         answer = self.client.post(form.action, data={**form.values, **fields}, follow_redirects=True)
@@ -155,6 +158,7 @@ class Visitor:
         return self._read(shown) if shown.status == 200 else shown
 
     def _page(self, answer: httpx.Response, what: str) -> Page:
+        """Wrap a response in a `Page`. Raises `Stuck`, mentioning `what`, for an HTML error page."""
         if not answer.headers.get("content-type", "").startswith("text/html"):
             return Page(str(answer.url), answer.status_code, "", answer.content)
         page = Page(str(answer.url), answer.status_code, answer.text)
@@ -164,7 +168,7 @@ class Visitor:
 
 
 class _Reader(HTMLParser):
-    """Collects forms with their starting values, links, headings and text."""
+    """HTML parser that collects forms with their default values, links, the heading and the main text."""
 
     def __init__(self, url: str) -> None:
         super().__init__()
@@ -181,7 +185,7 @@ class _Reader(HTMLParser):
         self._in_main = False
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """Note what opens."""
+        """Record the form, field, link or section that a start tag opens."""
         at = {name: value or "" for name, value in attrs}
         if tag == "form":
             method = at.get("method", "get").upper()
@@ -206,7 +210,7 @@ class _Reader(HTMLParser):
         self._in_main = self._in_main or tag == "main"
 
     def handle_endtag(self, tag: str) -> None:
-        """Note what closes."""
+        """Leave the form, field or section that an end tag closes."""
         if tag == "form":
             self._form = None
         elif tag == "select":
@@ -221,7 +225,7 @@ class _Reader(HTMLParser):
             self._in_main = False
 
     def handle_data(self, data: str) -> None:
-        """Text, a heading's text, or what a text area holds."""
+        """Collect text for the main content, the heading or the current textarea."""
         if self._area and self._form:
             before = self._form.values.get(self._area, "")
             self._form.values[self._area] = (str(before) + data).lstrip("\n")

@@ -1,4 +1,4 @@
-"""Who may do what with a proposal (P1–P5, P14). Own proposals and deadlines are the rules'."""
+"""Permissions for proposals (P1–P5, P14). Ownership and deadlines are checked by the actions."""
 
 from micro_projects.web.access import ANYONE, SIGNED_IN, THE_CLOCK, on_roll_or, role
 

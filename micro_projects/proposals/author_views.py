@@ -1,4 +1,4 @@
-"""What authors and seconders do: draft, submit, second, appeal, withdraw, carry over."""
+"""Views for authors and seconders: draft, submit, second, appeal, withdraw and carry over."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ from micro_projects.web.transactions import begin_create, begin_write
 
 @bp.before_app_request
 def only_its_authors() -> None:
-    """No office reads what was never submitted, on whatever page; a worker does, who may have typed it."""
+    """Refuse (404) staff access to any page of an unsubmitted draft, except for its author and community workers."""
     code = str((request.view_args or {}).get("code", ""))
     actor = get_actor_or_none() if code.startswith("draft-") else None
     if actor is not None and actor.bound_by and (draft := queries.find(code)) is not None:
@@ -46,7 +46,7 @@ def only_its_authors() -> None:
 
 @bp.before_request
 def submitted_meanwhile() -> Any:
-    """A draft's old address, by the back button or from a second tab: what was submitted, not "no such page"."""
+    """Redirect the old URL of a submitted draft to its receipt, and refuse further edits there."""
     code, actor = (request.view_args or {}).get("code", ""), get_actor_or_none()
     if not code.startswith("draft-") or actor is None or actor.person_id is None:
         return None
@@ -55,7 +55,7 @@ def submitted_meanwhile() -> Any:
         return None
     changes = (
         request.method == "POST" and request.endpoint != "proposals.submit"
-    )  # twice submitted is submitted
+    )  # a repeated submit is harmless
     require(not changes, rules.SUBMITTED_ALREADY, code=became)
     return redirect(url_for("proposals.receipt", code=became), 303)
 
@@ -63,7 +63,10 @@ def submitted_meanwhile() -> Any:
 @bp.get("/c/<place>/<int:year>/proposals/new")
 @allow("proposal.draft")
 def new(place: str, year: int) -> Any:
-    """The form for a new draft; what is closed is said before anybody has typed."""
+    """Show the form for a new draft, optionally prefilled from an earlier one.
+
+    Refuses once the proposal period is over.
+    """
     actions.require_time_left(cycles.cycle(place, year), now())
     form = DraftForm(resident=request.args.get("resident"))
     if again := request.args.get("again"):
@@ -78,7 +81,7 @@ def new(place: str, year: int) -> Any:
 @bp.post("/c/<place>/<int:year>/proposals/new")
 @allow("proposal.draft")
 def new_post(place: str, year: int) -> Any:
-    """Begin a draft; with *next*, go on to what is similar."""
+    """Create a draft, then redirect to it or, with the "next" button, to the submission page."""
     form, cycle = DraftForm(), cycles.cycle(place, year)
     if late.over(cycle, now()):
         return late.page(form.words(), cycle, now())
@@ -88,6 +91,7 @@ def new_post(place: str, year: int) -> Any:
         return _draft_page(form, place, year), 422
 
     def begin(at: datetime) -> Proposal:
+        """Create the draft, and record that similar proposals were shown if the user continues."""
         made = _draft(form, cycle, at)
         if form.go_on.data:
             actions.show_similar(get_actor(), made, at)
@@ -103,6 +107,7 @@ def new_post(place: str, year: int) -> Any:
 
 
 def _draft(form: DraftForm, cycle: Any, at: Any) -> Proposal:
+    """Create and return a draft proposal from the form's values."""
     return actions.draft(
         get_actor(),
         cycle,
@@ -115,15 +120,17 @@ def _draft(form: DraftForm, cycle: Any, at: Any) -> Proposal:
 
 
 def _resident(typed: str | None, place_id: int) -> RollEntry | None:
+    """Return the roll entry identified by the typed text, or None if nothing was typed."""
     return queries.entry_typed(typed, place_id) if typed else None
 
 
 def _after(form: DraftForm, code: str) -> str:
+    """Return the URL to go to after saving a draft: the submission page or the proposal."""
     return url_for("proposals.submitting", code=code) if form.go_on.data else address(code)
 
 
 def _prices(form: DraftForm, path: str) -> Any:
-    """What similar projects cost, without a script: the form comes back as it was typed."""
+    """Render the costs of past projects similar to the draft, as a fallback without JavaScript."""
     if not proposal_hooks.render_price_guidance.is_implemented():
         return ""
     return proposal_hooks.render_price_guidance(
@@ -132,6 +139,7 @@ def _prices(form: DraftForm, path: str) -> Any:
 
 
 def _draft_page(form: Any, place: str, year: int, extra: Any = (), told: Any = "") -> str:
+    """Render the new draft form with error lines `extra` and price guidance `told`."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     return render_template(
         "proposals/draft.html",
@@ -150,7 +158,7 @@ def _draft_page(form: Any, place: str, year: int, extra: Any = (), told: Any = "
 @bp.get("/proposals/<code>/edit")
 @allow("proposal.edit")
 def edit(code: str) -> Any:
-    """A draft's form with what is kept."""
+    """Show the edit form for the user's draft."""
     proposal = _own_draft(code)
     form = DraftForm(organisation=proposal.organisation, survey_answers=proposal.survey_answers)
     fill_from(form, queries.text_of(queries.draft(proposal.id)))
@@ -160,7 +168,7 @@ def edit(code: str) -> Any:
 @bp.post("/proposals/<code>/edit")
 @allow("proposal.edit")
 def edit_post(code: str) -> Any:
-    """Save a draft; with *next*, go on to what is similar."""
+    """Save a draft, then redirect to it or, with the "next" button, to the submission page."""
     form, proposal = DraftForm(), queries.by_code(code)
     require_author(get_actor(), proposal)
     if late.unsent(proposal, now()):
@@ -172,6 +180,7 @@ def edit_post(code: str) -> Any:
         return _edit_page(form, proposal), 422
 
     def save(at: datetime) -> None:
+        """Save the draft, and record that similar proposals were shown if the user continues."""
         organisation, answers = form.organisation.data or "", form.survey_answers.data
         actions.edit(
             get_actor(), proposal, form.words(), at, organisation=organisation, survey_answers=answers
@@ -189,6 +198,7 @@ def edit_post(code: str) -> Any:
 
 
 def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), told: Any = "") -> str:
+    """Render the draft edit form with error lines `extra` and price guidance `told`."""
     sheet = page_queries.load_proposal_page(proposal.code)
     return render_template(
         "proposals/draft.html",
@@ -206,6 +216,7 @@ def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), told: Any =
 
 
 def _own_draft(code: str) -> Proposal:
+    """Return the current user's draft by code. Redirects if it expired; raises `Refused` if it is not their draft."""
     proposal = queries.by_code(code)
     require_author(get_actor(), proposal)
     late.leave(proposal, now())
@@ -216,22 +227,24 @@ def _own_draft(code: str) -> Proposal:
 @bp.get("/proposals/<code>/submit")
 @allow("proposal.submit")
 def submitting(code: str) -> Any:
-    """What is similar, and what will be published, before submitting (P2)."""
+    """Show similar proposals and a preview of what submitting will publish (P2)."""
     return _submit_page(_own_draft(code))
 
 
 @bp.post("/proposals/<code>/submit")
 @allow("proposal.submit")
 def submit(code: str) -> Any:
-    """Submit (P2)."""
+    """Submit a draft proposal and redirect to its receipt (P2)."""
     proposal = queries.by_code(code)
     late.leave(proposal, now())
 
     def page(refused: Refused | None) -> str:
+        """Re-render the submission page with the error."""
         require(proposal.state == "draft" and get_actor().person_id is not None, rules.NO_PROPOSAL)
         return _submit_page(_own_draft(code), format_refusal_lines(refused))
 
     def do(at: datetime) -> None:
+        """Submit the draft unless its text changed since the preview."""
         if proposal.state == "draft":
             require_unchanged(queries.draft(proposal.id).words.hash().hex())
         actions.submit(get_actor(), proposal, at)
@@ -242,11 +255,12 @@ def submit(code: str) -> Any:
 
 
 def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
+    """Render the submission preview with similar proposals and photos."""
     sheet = page_queries.load_proposal_page(proposal.code)
     draft = require_found(sheet.draft, rules.NO_PROPOSAL)
     near = similar_queries.similar(sheet.place.id, draft.title, draft.problem, but=proposal.id)
     entry = get_actor().roll_entry(sheet.place.id) if get_actor().person_id == proposal.author_id else None
-    to_second = similar_queries.versions(near, entry) if entry else {}  # not in a helping worker's own name
+    to_second = similar_queries.versions(near, entry) if entry else {}  # not offered to an assisting worker
     record_version(draft.words.hash().hex())
     return render_template(
         "proposals/submit.html",
@@ -265,7 +279,7 @@ def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
 @bp.get("/proposals/<code>/receipt")
 @allow("proposal.read_draft")
 def receipt(code: str) -> Any:
-    """已收到: what was received, and what comes next and when."""
+    """Show the author a receipt (已收到) for a submitted proposal, with the next steps."""
     sheet = page_queries.load_proposal_page(code)
     require_author(get_actor(), sheet.proposal)
     require(sheet.version is not None, rules.NO_PROPOSAL)
@@ -287,7 +301,7 @@ def second(code: str) -> Any:
 @bp.get("/proposals/<code>/second-for")
 @allow("proposal.second")
 def second_for(code: str) -> Any:
-    """The worker's form for somebody at the counter."""
+    """Show the form in which a worker seconds a proposal on a resident's behalf."""
     return _second_page(SecondForm(), code)
 
 
@@ -298,6 +312,7 @@ def second_for_post(code: str) -> Any:
     form, proposal = SecondForm(), queries.by_code(code)
 
     def do(at: datetime) -> None:
+        """Record the resident's second unless the text changed since the page was loaded."""
         entry = queries.entry_typed(form.resident.data, proposal.place_id)
         require_unchanged(proposal.version)
         actions.second(get_actor(), proposal, at, entry=entry)
@@ -312,6 +327,7 @@ def second_for_post(code: str) -> Any:
 
 
 def _second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
+    """Render the assisted seconding form. Raises `Refused` unless the user is a community worker there."""
     sheet = page_queries.load_proposal_page(code)
     require(is_worker(get_actor(), sheet.proposal.path), rules.NOT_AUTHOR)
     record_version(sheet.proposal.version)
@@ -323,7 +339,7 @@ def _second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
 @bp.get("/proposals/<code>/withdraw")
 @allow("proposal.withdraw")
 def withdrawing(code: str) -> Any:
-    """What withdrawing means, before it is done."""
+    """Show the confirmation page for withdrawing a proposal."""
     sheet = page_queries.load_proposal_page(code)
     require_author(get_actor(), sheet.proposal)
     return render_template("proposals/withdraw.html", sheet=sheet, p=sheet.proposal, form=PlainForm())
@@ -332,7 +348,7 @@ def withdrawing(code: str) -> Any:
 @bp.post("/proposals/<code>/withdraw")
 @allow("proposal.withdraw")
 def withdraw(code: str) -> Any:
-    """Withdraw."""
+    """Withdraw a proposal."""
     forget_submissions()
     proposal = queries.by_code(code)
     with publish() as at:
@@ -343,14 +359,14 @@ def withdraw(code: str) -> Any:
 @bp.get("/proposals/<code>/appeal")
 @allow("proposal.appeal")
 def appealing(code: str) -> Any:
-    """The form for the one appeal (P4)."""
+    """Show the form for the author's single appeal against screening (P4)."""
     return _appeal_page(AppealForm(), code)
 
 
 @bp.post("/proposals/<code>/appeal")
 @allow("proposal.appeal")
 def appeal(code: str) -> Any:
-    """Appeal (P4)."""
+    """Submit an appeal against screening (P4)."""
     form, proposal = AppealForm(), queries.by_code(code)
     return handle_form(
         form,
@@ -362,6 +378,7 @@ def appeal(code: str) -> Any:
 
 
 def _appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
+    """Render the appeal form for the proposal's author."""
     sheet = page_queries.load_proposal_page(code)
     require_author(get_actor(), sheet.proposal)
     return render_template(
@@ -378,7 +395,7 @@ def _appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
 @bp.post("/proposals/<code>/carry")
 @allow("proposal.carry")
 def carry(code: str) -> Any:
-    """Bring a deferred proposal into the community's next cycle."""
+    """Carry a deferred proposal into the community's next cycle."""
     proposal = queries.by_code(code)
     later = page_queries.next_cycle(proposal.place_id, queries.cycle_of(proposal).year)
     cycle = require_found(later, rules.NO_NEXT_CYCLE)

@@ -1,4 +1,4 @@
-"""Invariants 1, 2, 3 and 11 of proposals on the data: seconds, gates, one text all the way, nobody's silence."""
+"""Data checks for proposals: invariants 1 (seconds), 2 (notice periods), 3 (text) and 11 (no decision by silence)."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ BEHIND = {
 }
 """The steps that wait for a notice to be over."""
 VOTES = {"D2": "proposal.advance", "D3": "proposal.select"}
-"""The step that each notice tells."""
+"""The step that each notice announces."""
 RESOLVED = {
     "D2": ("on_ballot", "selected", "not_funded", "refused", "reconsidering", "approved", "refused_finally"),
     "D3": ("refused", "reconsidering", "approved", "refused_finally"),
@@ -44,7 +44,7 @@ RESOLVED = {
 
 
 def seconds() -> Iterator[Finding]:
-    """The number shown is the number of rows."""
+    """Yield a finding for each proposal whose stored count of seconds differs from its rows."""
     rows = select(func.count()).where(Second.proposal_id == Proposal.id).correlate(Proposal).scalar_subquery()
     query = select(SubjectRow.code, Proposal.seconds, rows).join(SubjectRow, SubjectRow.id == Proposal.id)
     for code, shown, counted in db.session.execute(query.where(Proposal.seconds != rows)):
@@ -52,12 +52,12 @@ def seconds() -> Iterator[Finding]:
 
 
 def gates() -> Iterator[Finding]:
-    """No step behind D1, D2 or D3 before it was over."""
+    """Yield a finding for each proposal step taken before its notice (D1, D2 or D3) had ended."""
     yield from disclosure_checks.behind(BEHIND, votes=VOTES, reviews=("reconsidering",))
 
 
 def versions() -> Iterator[Finding]:
-    """Every version's hash is its text's."""
+    """Yield a finding for each proposal version whose stored hash does not match its text."""
     query = select(ProposalVersion, SubjectRow.code)
     for row, code in db.session.execute(query.join(SubjectRow, SubjectRow.id == ProposalVersion.proposal_id)):
         if queries.text_of(row).hash() != row.text_hash:
@@ -65,7 +65,7 @@ def versions() -> Iterator[Finding]:
 
 
 def texts() -> Iterator[Finding]:
-    """The text in force is the one that D2, and then D3, in force showed."""
+    """Yield a finding for each proposal whose current text differs from that in its latest D2 or D3 notice."""
     for kind, states in RESOLVED.items():
         newest = (
             select(func.max(DisclosedText.notice_id))
@@ -93,7 +93,7 @@ def texts() -> Iterator[Finding]:
 
 
 def disclosed() -> Iterator[Finding]:
-    """What the log says each notice showed, and each approval approved, is what is kept here."""
+    """Yield a finding for each logged notice or approval whose text hash differs from the stored one."""
     shown = {
         (code, proposal): digest
         for code, proposal, digest in db.session.execute(
@@ -126,7 +126,7 @@ def disclosed() -> Iterator[Finding]:
 
 
 def _facts(*kinds: str) -> Iterator[tuple[str, Any]]:
-    """The facts of every entry of these kinds with the code it is about; destroyed ones left out."""
+    """Yield (subject code, facts) for log entries of these kinds, skipping destroyed or unreadable ones."""
     query = (
         select(LogEntry.subject_code, ContentPart.body)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
@@ -137,11 +137,11 @@ def _facts(*kinds: str) -> Iterator[tuple[str, Any]]:
         try:
             yield code, canonical.load(body)
         except ValueError:
-            continue  # changed bytes are invariant 12's to name
+            continue  # the check of invariant 12 reports corrupt content
 
 
 def silence() -> Iterator[Finding]:
-    """Nothing is approved or refused without somebody's decision with a meeting's number."""
+    """Yield a finding for each approved or refused proposal that lacks a decision with a meeting number."""
     for state, approved in (("approved", True), ("refused", False), ("refused_finally", False)):
         decided = exists().where(
             Decision.proposal_id == Proposal.id,
@@ -154,7 +154,7 @@ def silence() -> Iterator[Finding]:
 
 
 def similar_terms() -> Iterator[Finding]:
-    """Every submitted proposal is found by the words of its text in force, and by no others."""
+    """Yield a finding for each proposal whose similarity index terms do not match its current text."""
     kept: dict[int, set[str]] = {}
     for key, term in db.session.execute(select(SimilarTerm.proposal_id, SimilarTerm.term)):
         kept.setdefault(key, set()).add(term)
@@ -174,12 +174,10 @@ def similar_terms() -> Iterator[Finding]:
 
 
 def listed() -> Iterator[Finding]:
-    """A cycle's list has every submitted proposal, and counts them as they stand."""
+    """Yield a finding for each cycle whose derived proposal list or counts do not match its proposals."""
     wrong: set[int] = set()
     for model, query in listing.derived().items():
-        kept = {
-            row for row in db.session.execute(select(model.__table__)) if row[-1]
-        }  # a count may be nought
+        kept = {row for row in db.session.execute(select(model.__table__)) if row[-1]}  # skip zero counts
         wrong |= {row.cycle_id for row in kept ^ set(db.session.execute(query))}
     for code in db.session.scalars(select(SubjectRow.code).where(SubjectRow.id.in_(wrong))):
         yield Finding(LISTED, f"cycle {code}: its list of proposals is not what was submitted")

@@ -1,4 +1,4 @@
-"""Commands of proposals."""
+"""CLI commands for proposals."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.web.transactions import begin_write
 
 @click.command("index-similar")
 def index_similar() -> None:
-    """Write anew by which words proposals are found while a similar one is typed."""
+    """Rebuild the similar-proposal index."""
     with begin_write():
         count = similar_actions.index_all()
     click.echo(f"{count} proposals")

@@ -1,4 +1,4 @@
-"""What waits for each role with proposals: the desk's lines, two statements."""
+"""Task list items for proposals, by role."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ _OWN = ("draft", "screened_out", "screened_in", "deliberating", "advanced")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """An actor's lines."""
+    """Return the actor's proposal tasks, as author and in each staff role."""
     paths = actor.paths(*_ROLES)
     if actor.person_id is None:
         return []
@@ -89,7 +89,10 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 @built_once
 def _waiting(actor: Actor) -> Executable:
-    """The advanced are not cut: which of them lack something is known only afterwards."""
+    """Build the query for proposals that may need the actor's action.
+
+    Advanced ones are not limited, as they are filtered later.
+    """
     theirs = _theirs(actor)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     window = select(Phase.ends_at).where(Phase.cycle_id == Cycle.id, Phase.name == "proposing")
@@ -112,7 +115,7 @@ def _waiting(actor: Actor) -> Executable:
 
 
 def _theirs(actor: Actor) -> Subquery:
-    """What may be somebody's to do, each with its turn among those in the same state."""
+    """Build a subquery of proposals that may need the actor's action, ranked within each state."""
     own = (Proposal.author_id == actor.person_id) & Proposal.state.in_(_OWN)
     prepared = exists().where(Screening.proposal_id == Proposal.id, Screening.prepared_by.is_not(None))
     judges = apart_from(actor.person_id)
@@ -128,7 +131,7 @@ def _theirs(actor: Actor) -> Subquery:
         partition_by=Proposal.state, order_by=(own.desc(), Proposal.state_since, Proposal.id)
     )
     any_of = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id).correlate(None)
-    found = union(*(any_of.where(one) for one in (own, *office)))  # each by its index, not all that is open
+    found = union(*(any_of.where(one) for one in (own, *office)))  # a union lets each branch use its index
     is_open = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
     return (
         select(Proposal.id, SubjectRow.cycle_id, turn.label("turn"))
@@ -139,7 +142,7 @@ def _theirs(actor: Actor) -> Subquery:
 
 
 def _lacking(waiting: Sequence[tuple[Proposal, Cycle]]) -> dict[int, DeskItem]:
-    """What each of these still lacks for the ballot, before its cycle's list may be frozen."""
+    """Return, by proposal id, a task item for each of these proposals that lacks ballot conditions."""
     freezes = {cycle.id: cycle for _, cycle in waiting}
     until = {one: condition_queries.freeze_by(cycle) for one, cycle in freezes.items()}
     lines = condition_queries.load_conditions([p for p, _ in waiting])
@@ -153,7 +156,7 @@ def _lacking(waiting: Sequence[tuple[Proposal, Cycle]]) -> dict[int, DeskItem]:
 
 
 def _appeals(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Appeals the council has to decide, for its convener: none while the sub-district has its time for it."""
+    """Return a moderator's tasks for undecided screening appeals, except while the sub-district is deciding them."""
     paths = [h.path for h in actor.holdings if h.role == "moderator"]
     if not paths:
         return []
@@ -182,6 +185,7 @@ def _own(
     ends_at: datetime | None,
     now: datetime,
 ) -> list[DeskItem]:
+    """Return the author's task for a proposal, if any: finish the draft, appeal or amend the text."""
     if proposal.state == "draft":
         return [_item(FINISH, "proposals.edit", proposal, ends_at)]
     if proposal.state == "screened_out":
@@ -193,7 +197,7 @@ def _own(
 
 
 def _owed(proposal: Proposal, lacking: DeskItem | None) -> list[DeskItem]:
-    """What only the author can bring: the owner's word, until the list is fixed."""
+    """Return the author's task to obtain the site owner's consent, if it is missing."""
     if lacking is None or CONDITION_NAMES["consent"] not in lacking.blocked:
         return []
     return [_item(CONSENT, "proposals.conditions", proposal, lacking.deadline)]
@@ -207,6 +211,7 @@ def _office(
     lacking: DeskItem | None,
     now: datetime,
 ) -> list[DeskItem]:
+    """Return the task, if any, that a staff role has for a proposal in its current state."""
     late = until is not None and until <= now
     state = proposal.state
     if state == "seconded":
@@ -225,4 +230,5 @@ def _office(
 
 
 def _item(what: str, endpoint: str, proposal: Proposal, until: datetime | None = None) -> DeskItem:
+    """Build a task list item that links to `endpoint` for a proposal."""
     return DeskItem(what, endpoint, {"code": proposal.code}, until, {"title": proposal.title or UNTITLED})

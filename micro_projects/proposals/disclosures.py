@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of public log entries that this package writes."""
 
 from __future__ import annotations
 
@@ -97,4 +97,4 @@ CODES = {
         "late_seconds": N_("附议补足"),
     },
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Display labels for the codes in log entry facts, by fact key."""

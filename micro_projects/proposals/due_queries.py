@@ -1,4 +1,4 @@
-"""What waits for the clock: each question one statement, and one for the calendar."""
+"""Queries that find proposals and cycles with scheduled work due."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ from micro_projects.proposals.told_queries import told as told
 
 
 class Waiting(NamedTuple):
-    """A subject that waits: since when, and the pack of its cycle to count the days by."""
+    """A waiting proposal, with the start of its wait and the cycle whose rules set the deadline."""
 
     id: int
     since: datetime
@@ -46,7 +46,7 @@ class Waiting(NamedTuple):
 
 
 def past_window(states: Sequence[str], now: datetime) -> list[Waiting]:
-    """Proposals in `states` whose cycle's proposing window is over; `since` is its end."""
+    """Return the proposals in `states` whose proposal period has ended; `since` is that end."""
     query = (
         select(Proposal.id, Phase.ends_at, Cycle)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -59,38 +59,41 @@ def past_window(states: Sequence[str], now: datetime) -> list[Waiting]:
 
 
 def short_of_seconds(now: datetime) -> list[tuple[Cycle, datetime]]:
-    """Cycles past their window in which proposals still seek seconds; since when."""
+    """Return (cycle, end of proposal period) for ended periods that still have proposals seeking seconds."""
     query = select_closed_windows(now).join(Cycle, Cycle.id == Phase.cycle_id)
     rows = db.session.execute(query.with_only_columns(Cycle, Phase.ends_at))
     return [(row[0], _later(row[1])) for row in rows]
 
 
 def select_closed_windows(now: Moment) -> Select[Phase]:
-    """Their windows alone."""
+    """Build a query for ended proposal periods that still have proposals seeking seconds."""
     return _phases_with("proposing", "submitted").where(Phase.ends_at <= now)
 
 
 def of_cycles(cycle_ids: Collection[int], state: str) -> list[tuple[int, int]]:
-    """Their proposals in a state, each with its cycle."""
+    """Return (proposal id, cycle id) for these cycles' proposals in `state`."""
     query = select(Proposal.id, SubjectRow.cycle_id).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.cycle_id.in_(cycle_ids), Proposal.state == state)
     return [(row[0], row[1] or 0) for row in db.session.execute(query.order_by(Proposal.id))]
 
 
 def _some(cycle_id: SQLColumnExpression[int], states: Sequence[str]) -> ColumnElement[bool]:
-    """That a cycle has submitted proposals in one of `states`."""
+    """Build the SQL condition that a cycle has submitted proposals in one of `states`."""
     count = ProposalCount
     return exists().where(count.cycle_id == cycle_id, count.in_state.in_(states), SOME)
 
 
 def _phases_with(name: str, state: str) -> Select[Phase]:
-    """A phase of the cycles with submitted proposals in a state: `_some` would be asked of all that there ever were."""
+    """Build a query for phase `name` of cycles with proposals in `state`.
+
+    A join, because `_some` would scan every cycle.
+    """
     query = select(Phase).join(ProposalCount, ProposalCount.cycle_id == Phase.cycle_id)
     return query.where(Phase.name == name, ProposalCount.in_state == state, SOME)
 
 
 def in_state(state: str) -> list[Waiting]:
-    """Proposals in a state, since when."""
+    """Return all proposals in `state`, longest waiting first."""
     query = (
         select(Proposal.id, Proposal.state_since, Cycle)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -102,7 +105,7 @@ def in_state(state: str) -> list[Waiting]:
 
 
 def appeals() -> list[Waiting]:
-    """Appeals against screening that the council has not decided; since when."""
+    """Return the undecided appeals against screening, oldest first."""
     query = (
         select(Proposal.id, ScreeningAppeal.at, Cycle)
         .join(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
@@ -115,25 +118,29 @@ def appeals() -> list[Waiting]:
 
 
 def office_limit() -> ScalarSelect[datetime | None]:
-    """By when the sub-district is to decide a `Proposal`'s appeal in the council's place; NULL unless it lies there."""
+    """Build a subquery for the sub-district's deadline to decide a `Proposal`'s appeal; NULL unless it was passed
+    to them.
+    """
     query: Select[datetime | None] = proposal_hooks.select_office_deadline("proposal.readmit", Proposal.id)
     return query.scalar_subquery()
 
 
 def with_office(ids: Collection[int]) -> dict[int, datetime]:
-    """The same of those among these whose appeal does."""
+    """Return, by proposal id, the deadlines of those appeals that the sub-district decides in the council's place."""
     query = select(Proposal.id, office_limit()).where(Proposal.id.in_(ids))
     return {one: until for one, until in db.session.execute(query) if until} if ids else {}
 
 
 def asking_with_office(ids: Collection[int]) -> dict[int, datetime]:
-    """Refusals of which the sub-district is to decide whether the district is asked, and by when: they do not lapse."""
+    """Return, by proposal id, the sub-district's deadlines for deciding whether to refer a refusal to the district."""
     query = select(Proposal.id, asking_limit()).where(Proposal.id.in_(ids))
     return {one: until for one, until in db.session.execute(query) if until} if ids else {}
 
 
 def asking_limit() -> ColumnElement[datetime | None]:
-    """The same of a `Proposal`; NULL unless it lies there."""
+    """Build a SQL expression for the sub-district's deadline to refer a `Proposal`'s refusal to the district, or
+    NULL.
+    """
     limit: Select[datetime | None] = proposal_hooks.select_office_deadline(
         "proposal.ask_district", Proposal.id
     )
@@ -144,22 +151,23 @@ def asking_limit() -> ColumnElement[datetime | None]:
 
 
 def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """`rules.round_over` as a condition."""
+    """Build the SQL condition that a cycle's voting is finished, mirroring `rules.round_over`."""
     to_come = _some(cycle_id, ("on_ballot",)) | (_some(cycle_id, rules.UNDER_WAY) & _void(cycle_id))
     return (_result(cycle_id) | _some(cycle_id, rules.AFTER_BALLOT)) & ~to_come
 
 
 def is_counted(cycle_id: int) -> bool:
-    """The same of one cycle, now."""
+    """Return whether the cycle's voting is finished."""
     return bool(db.session.scalar(select(round_over(literal(cycle_id)))))
 
 
 def has_result(cycle_id: int) -> bool:
-    """Whether the result of a round that is not void was disclosed."""
+    """Return whether the cycle has published the result of a round that is not void."""
     return bool(db.session.scalar(select(_result(literal(cycle_id)))))
 
 
 def _result(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+    """Build the SQL condition that a cycle has a result notice (D3) for a round that is not void."""
     void = exists().where(
         NoticeSubject.notice_id == Notice.id,
         JournalEntry.subject_id == NoticeSubject.subject_id,
@@ -169,11 +177,12 @@ def _result(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def is_void(cycle_id: int) -> bool:
-    """Whether a cycle's last round is void."""
+    """Return whether the cycle's latest round is void."""
     return bool(db.session.scalar(select(_void(literal(cycle_id)))))
 
 
 def _void(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+    """Build the SQL condition that a cycle's latest round is void."""
     held = get_alias(SubjectRow, "last round")
     last = select(func.max(held.id)).where(held.cycle_id == cycle_id, held.kind == "round")
     of_it = JournalEntry.subject_id == last.correlate_except(held).scalar_subquery()
@@ -181,12 +190,12 @@ def _void(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def has_deferred(cycle_id: int) -> bool:
-    """Whether a deferred proposal of a cycle does not go on in a later one."""
+    """Return whether the cycle has a deferred proposal that was not carried into a later cycle."""
     return bool(db.session.scalar(select(_not_carried(literal(cycle_id)))))
 
 
 def _not_carried(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """Asked of the cycle's own list, not of all that is deferred in the district."""
+    """Build the SQL condition that a cycle has a deferred proposal not carried over. Scans only that cycle's list."""
     one = ProposalNumber.proposal_id
     state = select(Proposal.state).where(Proposal.id == one).correlate(ProposalNumber).scalar_subquery()
     carried = exists().where(Proposal.carried_from_id == one).correlate(ProposalNumber)
@@ -195,7 +204,7 @@ def _not_carried(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """That a cycle's proposals, as `rules.unfinished` reads their states, still hold it."""
+    """Build the SQL condition that unfinished proposals stop a cycle from ending, mirroring `rules.unfinished`."""
     others = [state for state in rules.BEFORE_BALLOT if state != "deferred"]
     deferred = _some(cycle_id, ("deferred",)) & _not_carried(cycle_id)
     before = ~round_over(cycle_id) & (_some(cycle_id, others) | deferred)
@@ -204,12 +213,12 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def without_d1(now: datetime) -> list[tuple[int, datetime]]:
-    """Open cycles past their window, every proposal seconded and screened, and no D1 yet; since when."""
+    """Return (cycle id, ready since) for open cycles that have finished screening and have no D1 notice yet."""
     return [(row[0], _later(row[1], row[2])) for row in db.session.execute(select_without_d1(now))]
 
 
 def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
-    """The statement for it; proposals are asked by the phase, so only where that is over."""
+    """Build the query for open cycles past their proposal period, with nothing left to screen and no D1 notice."""
     of_cycle = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
     of_cycle = of_cycle.where(SubjectRow.cycle_id == Phase.cycle_id).correlate(Phase)
     pending = of_cycle.where(Proposal.state.in_(("draft", "submitted", "seconded"))).exists()
@@ -229,23 +238,28 @@ def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
 
 
 def d1_over(now: datetime) -> list[tuple[int, datetime]]:
-    """Open cycles whose first D1 is over, and of which that was not noted; since when."""
+    """Return (cycle id, end time) for open cycles whose first D1 notice has ended but whose appeals are not closed
+    yet.
+    """
     return [(row[0], _later(row[1])) for row in db.session.execute(select_d1_over(now))]
 
 
 def select_d1_over(now: Moment) -> Select[int, datetime | None]:
-    """The statement for it. One that has only appeals to wait for may gain days until its last gate."""
+    """Build the query behind `d1_over`.
+
+    A notice that waits only for appeals runs until its latest possible release.
+    """
     over = case((_only_appeals(), Notice.gate_unconfirmed_at), else_=Notice.ends_at)
     return _first_d1().with_only_columns(Notice.cycle_id, over).where(Notice.ends_at <= now, over <= now)
 
 
 def select_appealable() -> Select[int]:
-    """First D1s with nobody screened in, that those screened out may still appeal under."""
+    """Build a query for first D1 notices with no eligible proposals, under which rejected authors can still appeal."""
     return _first_d1().where(_only_appeals())
 
 
 def _first_d1() -> Select[int]:
-    """Of open cycles whose appeals are not closed."""
+    """Build a query for the first D1 notices of open cycles whose appeals are not closed."""
     noted = exists().where(DueWork.job == rules.APPEALS_CLOSED, DueWork.key == cast(Cycle.id, Text))
     return (
         select(Notice.id)
@@ -255,12 +269,15 @@ def _first_d1() -> Select[int]:
 
 
 def _only_appeals() -> ColumnElement[bool]:
+    """Build the SQL condition that a `Notice` lists no subjects and its cycle has proposals rejected at screening."""
     holds = exists().where(NoticeSubject.notice_id == Notice.id).correlate(Notice)
     return ~holds & _some(Notice.cycle_id, ("screened_out",))
 
 
 def may_appeal(notice: Notice) -> set[int]:
-    """Authors whose time to appeal against screening ends with this notice, and who have not appealed."""
+    """Return the ids of authors who have not appealed against screening and whose time to do so ends with this
+    notice.
+    """
     if (notice.kind, notice.number) != ("D1", 1):
         return set()
     query = select(Proposal.author_id).join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -269,14 +286,14 @@ def may_appeal(notice: Notice) -> set[int]:
 
 
 def owed_last() -> ColumnElement[bool]:
-    """That a `Rerun` is not settled, and is its proposal's newest: of several deadlines the latest holds."""
+    """Build the SQL condition that a `Rerun` is unsettled and is its proposal's newest, whose deadline applies."""
     later = get_alias(Rerun, "later")
     newer = exists().where(later.proposal_id == Rerun.proposal_id, later.id > Rerun.id).correlate(Rerun)
     return Rerun.settled_at.is_(None) & ~newer
 
 
 def owing() -> list[Rerun]:
-    """New versions still owed by authors whose proposal waits for it, the longest first."""
+    """Return the outstanding demands for a new text version that still block a proposal, oldest first."""
     query = (
         select(Rerun)
         .join(Proposal, Proposal.id == Rerun.proposal_id)
@@ -286,17 +303,19 @@ def owing() -> list[Rerun]:
 
 
 def select_not_begun(now: Moment) -> Select[Phase]:
-    """Phases of deliberating that have come while proposals of their cycle are still only screened in."""
+    """Build a query for started deliberation phases whose cycles still have proposals in ``screened_in``."""
     return _phases_with("deliberating", "screened_in").where(Phase.starts_at <= now)
 
 
 def may_begin(now: datetime) -> list[tuple[int, datetime]]:
-    """Screened-in proposals whose D1 in force let them go and whose phase has come; since when."""
+    """Return (proposal id, ready since) for eligible proposals that can now enter deliberation."""
     return [(row[0], _later(row[1], row[2])) for row in db.session.execute(select_may_begin(now))]
 
 
 def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
-    """The statement for it."""
+    """Build the query for eligible proposals released by their latest D1 notice once the deliberation phase has
+    started.
+    """
     newer, listed = get_alias(Notice, "newer D1"), get_alias(NoticeSubject, "newer D1")
     superseded = exists().where(
         listed.subject_id == Proposal.id,
@@ -317,7 +336,7 @@ def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
 
 
 def approvals() -> dict[str, Waiting]:
-    """The same, by `approval_key`."""
+    """Return the selected proposals that await approval after their D3 notice, keyed by `approval_key`."""
     released = d3_let_go()
     query = (
         select(Proposal.id, released, Cycle, approval_key())
@@ -330,5 +349,5 @@ def approvals() -> dict[str, Waiting]:
 
 
 def _later(*instants: datetime | None) -> datetime:
-    """The latest of those that are there."""
+    """Return the latest of the instants that are not None."""
     return max(at for at in instants if at is not None)

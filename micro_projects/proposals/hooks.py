@@ -1,4 +1,4 @@
-"""What proposals answers and hears: names, interest, the council's motions, objections, gates, the cycle's end."""
+"""Hook implementations and event listeners of the proposals package."""
 
 from __future__ import annotations
 
@@ -48,34 +48,34 @@ WAIT_FOR = {"D1": ("screened_in", "deliberating"), "D2": ("advanced",), "D3": ("
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
-    """A proposal as others speak of it."""
+    """Return the title and URL of each proposal, by id."""
     return {key: Described(title, f"/proposals/{code}") for key, code, title in listed.names(ids)}
 
 
 def titles(codes: Sequence[str]) -> dict[str, str]:
-    """What proposals are called, by code."""
+    """Return proposal titles by code."""
     return queries.titles(codes)
 
 
 def interested(subject_id: int) -> set[int]:
-    """The author, and the authors of what was merged into it."""
+    """Return the person ids of a proposal's author and the authors of proposals merged into it."""
     return page_queries.authors(subject_id)
 
 
 def goes_on_in(subject_id: int) -> Subject:
-    """The proposal that it was merged into, at whatever remove; else itself."""
+    """Return the proposal that this one was ultimately merged into, or itself."""
     proposal = queries.by_id(subject_id)
     return goes_on_in(proposal.merged_into_id) if proposal.merged_into_id else proposal.ref
 
 
 def site(subject_id: int) -> tuple[int, int] | None:
-    """Where it lies on its community's map, in millionths of a degree; none when only its grid is known."""
+    """Return a proposal's (longitude, latitude) in millionths of a degree, or None if it has no exact position."""
     there = point_queries.newest(subject_id)
     return (there.lon, there.lat) if there and there.lon is not None and there.lat is not None else None
 
 
 def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Appeals against screening wait for the council (P4)."""
+    """Return council agenda items for a community's undecided appeals against screening (P4)."""
     waiting = queries.appeals_waiting(place_id)
     if not waiting:
         return []
@@ -94,12 +94,12 @@ def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def readmission_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """The appeal was decided."""
+    """Apply the council's decision on an appeal against screening."""
     screening_actions.appeal_decided(subject_id, choice == "carry", by, now)
 
 
 def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Refused proposals about which the district may be asked once (P14)."""
+    """Return council agenda items for refused proposals that can still be referred to the district (P14)."""
     waiting = page_queries.refused(place_id)
     until = decision_actions.ask_untils(waiting)
     passed_on = due_queries.asking_with_office([p.id for p in waiting if now >= until[p.id]])
@@ -119,12 +119,12 @@ def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def refusal_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """The council asks the district, or does not."""
+    """Apply the council's decision on whether to refer a refusal to the district."""
     decision_actions.asked(subject_id, choice == "carry", by, now)
 
 
 def urgent_due(place_id: int, now: datetime) -> list[AgendaDue]:
-    """Urgent projects that the council has not decided on yet."""
+    """Return council agenda items for urgent projects awaiting ratification."""
     return [
         AgendaDue(
             p.ref,
@@ -143,12 +143,15 @@ def urgent_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 
 def urgent_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
-    """The council ratified it, or did not."""
+    """Apply the council's decision on ratifying an urgent project."""
     urgent_actions.decided(queries.by_id(subject_id), choice == "carry", by, now)
 
 
 def waits_for(subject_id: int, notice: Notice) -> bool:
-    """Whether a step of it waits for that notice: not once it has ended or gone back, nor for a void vote's."""
+    """Return whether the proposal's next step waits for this notice.
+
+    False once it ended or went back, or its vote was voided.
+    """
     if notice.kind not in WAIT_FOR:
         return True
     state = queries.by_id(subject_id).state
@@ -160,7 +163,9 @@ def waits_for(subject_id: int, notice: Notice) -> bool:
 
 
 def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
-    """D1 let a proposal go: deliberation begins when its phase has come (P6). D3: what missed the vote is deferred."""
+    """Handle a released notice: after D1, start deliberation if due (P6); after D3, defer proposals that missed the
+    vote.
+    """
     if notice_kind == "D1":
         proposal = queries.by_id(subject_id)
         if disclosure_actions.may_begin(proposal, now):
@@ -170,7 +175,7 @@ def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> 
 
 
 def unfinished(cycle_id: int) -> bool:
-    """Whether a proposal of the cycle is not final (C3); what goes on in a later cycle does not hold this one."""
+    """Return whether unfinished proposals stop the cycle from ending (C3). Those carried over do not count."""
     states = queries.states(cycle_id)
     if "deferred" in states and not due_queries.has_deferred(cycle_id):
         states.remove("deferred")
@@ -185,7 +190,9 @@ def unfinished(cycle_id: int) -> bool:
 
 
 def cycle_ending(cycle: Cycle, by: Actor, now: datetime) -> bool:
-    """Of more than one act should hold, some lapse already; whether any did."""
+    """Lapse one batch of an ending cycle's leftover proposals if there are too many for one transaction; return
+    whether it did.
+    """
     left = queries.of_cycle(cycle.id, ("draft", *rules.BEFORE_BALLOT))
     some = left[:LAPSE_AT_ONCE] if len(left) > LAPSE_AT_ONCE else []
     for proposal in some:
@@ -194,7 +201,7 @@ def cycle_ending(cycle: Cycle, by: Actor, now: datetime) -> bool:
 
 
 def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """What never reached the ballot lapses with its cycle."""
+    """Lapse the ended cycle's proposals that never reached the ballot."""
     for proposal in queries.of_cycle(cycle.id, ("draft", *rules.BEFORE_BALLOT)):
         actions.lapse(by, proposal, now)
 

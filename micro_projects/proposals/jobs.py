@@ -1,4 +1,4 @@
-"""What the clock does for proposals: lapses drafts, ends seconding, posts D1, begins deliberation, notes delay."""
+"""Scheduled jobs for proposals: lapse drafts, end seconding, post D1, begin deliberation and publish delays."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ from micro_projects.proposals.versions import rerun_actions
 
 
 def stale_drafts(now: datetime) -> Iterator[Due]:
-    """Drafts whose window is over (P2)."""
+    """Yield a job item for each draft whose proposal period has ended (P2)."""
     for waiting in due_queries.past_window(("draft",), now):
         yield Due(str(waiting.id), waiting.since)
 
 
 def lapse_draft(due: Due, now: datetime) -> None:
-    """Lapse one."""
+    """Lapse the expired draft named by `due`."""
     proposal = queries.by_id(int(due.key))
     window = cycles.phases(queries.cycle_of(proposal).id)["proposing"]
     require_due(proposal.state == "draft" and window.ends_at == due.due_at)
@@ -35,7 +35,7 @@ def lapse_draft(due: Due, now: datetime) -> None:
 
 
 def not_seconded(now: datetime) -> Iterator[Due]:
-    """Proposals still short of seconds when the time is over (P3)."""
+    """Yield a job item for each proposal still short of seconds at the deadline (P3)."""
     short, over = due_queries.short_of_seconds(now), {}
     if not short:
         return
@@ -49,12 +49,12 @@ def not_seconded(now: datetime) -> Iterator[Due]:
 
 
 def fail_seconding(due: Due, now: datetime) -> None:
-    """Mark one."""
+    """Mark the proposal named by `due` as not seconded."""
     actions.fail_seconding(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
 def screening_late(now: datetime) -> Iterator[Due]:
-    """Screenings the officer did not decide in time (P4)."""
+    """Yield a job item for each proposal whose screening is overdue (P4)."""
     working_days, done = calendar(), queries.done_keys("proposal.screening_overdue")
     for waiting in due_queries.in_state("seconded"):
         until = add_working_days(waiting.since, waiting.cycle.pack.screening_days, working_days)
@@ -63,31 +63,34 @@ def screening_late(now: datetime) -> Iterator[Due]:
 
 
 def note_screening(due: Due, now: datetime) -> None:
-    """Disclose one."""
+    """Publish that the screening of the proposal named by `due` is overdue."""
     proposal = queries.by_id(int(due.key))
     require_due(proposal.state == "seconded")
     overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "screening", due.due_at, now)
 
 
 def d1_ready(now: datetime) -> Iterator[Due]:
-    """Cycles whose notice of proposals can be posted (P5)."""
+    """Yield a job item for each cycle whose notice of proposals (D1) can be posted (P5)."""
     for cycle_id, since in due_queries.without_d1(now):
         yield Due(str(cycle_id), since)
 
 
 def post_d1(due: Due, now: datetime) -> None:
-    """Post one."""
+    """Post the notice of proposals (D1) for the cycle named by `due`."""
     disclosure_actions.post_d1(CLOCK_ACTOR, cycles.by_id(int(due.key)), now)
 
 
 def appeals_over(now: datetime) -> Iterator[Due]:
-    """Cycles whose time to appeal against screening is over (P4)."""
+    """Yield a job item for each cycle whose period for appeals against screening has ended (P4)."""
     for cycle_id, since in due_queries.d1_over(now):
         yield Due(str(cycle_id), since)
 
 
 def close_appeals(due: Due, now: datetime) -> None:
-    """Note it for one; the claim itself is what the cycle's end asks for."""
+    """Close screening appeals for the cycle named by `due`.
+
+    Ending the cycle later checks this job's completion record.
+    """
     cycle, notice = cycles.by_id(int(due.key)), queries.first_notice(int(due.key), "D1")
     require_due(notice and due.due_at in (notice.ends_at, notice.gate_unconfirmed_at))
     assert notice is not None
@@ -96,18 +99,21 @@ def close_appeals(due: Due, now: datetime) -> None:
 
 
 def ready_to_begin(now: datetime) -> Iterator[Due]:
-    """Proposals whose D1 is over (P6); a later occasion needs another key, hence the time."""
+    """Yield a job item for each proposal ready for deliberation (P6).
+
+    The key includes the time, as this can recur.
+    """
     for proposal_id, since in due_queries.may_begin(now):
         yield Due(f"{proposal_id}:{since.isoformat()}", since)
 
 
 def begin(due: Due, now: datetime) -> None:
-    """Begin one."""
+    """Start deliberation on the proposal named by `due`."""
     disclosure_actions.begin(CLOCK_ACTOR, queries.by_id(int(due.key.partition(":")[0])), now)
 
 
 def version_owed(now: datetime) -> Iterator[Due]:
-    """Authors who owe a new version and have three working days left."""
+    """Yield a job item for each demanded new version with three working days or fewer left."""
     owed = due_queries.owing()
     sent = queries.done_keys("proposal.remind_version") if owed else set()
     working_days = calendar()
@@ -118,12 +124,12 @@ def version_owed(now: datetime) -> Iterator[Due]:
 
 
 def remind_version(due: Due, now: datetime) -> None:
-    """Remind one."""
+    """Remind the author of the new version demanded by the rerun named by `due`."""
     rerun_actions.remind(CLOCK_ACTOR, queries.by_id(queries.rerun(int(due.key)).proposal_id), now)
 
 
 def versions_late(now: datetime) -> Iterator[Due]:
-    """New versions not written in time; a time made longer needs another key, hence its end."""
+    """Yield a job item for each overdue new version. The key includes the deadline, which can be extended."""
     owed, working_days = due_queries.owing(), calendar()
     ends = {row: add_working_days(row.at, rules.RERUN_DAYS, working_days) for row in owed}
     longer = lost_days.made_up([row.proposal_id for row in owed if ends[row] <= now])
@@ -134,13 +140,13 @@ def versions_late(now: datetime) -> Iterator[Due]:
 
 
 def expire(due: Due, now: datetime) -> None:
-    """End one."""
+    """End the proposal whose demanded new version, named by `due`, was not written in time."""
     owed = queries.rerun(int(due.key.partition(":")[0]))
     rerun_actions.expire(CLOCK_ACTOR, queries.by_id(owed.proposal_id), now)
 
 
 def approval_late(now: datetime) -> Iterator[Due]:
-    """Approvals the officer did not decide in time (P14)."""
+    """Yield a job item for each proposal whose approval decision is overdue (P14)."""
     working_days, done = calendar(), queries.done_keys("proposal.approval_overdue")
     for key, waiting in due_queries.approvals().items():
         until = add_working_days(waiting.since, waiting.cycle.pack.approval_days, working_days)
@@ -149,14 +155,16 @@ def approval_late(now: datetime) -> Iterator[Due]:
 
 
 def note_approval(due: Due, now: datetime) -> None:
-    """Disclose one."""
+    """Publish that the approval of the proposal named by `due` is overdue."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
     require_due(proposal.state == "selected" and told_queries.let_go(proposal.id))
     overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "approval", due.due_at, now)
 
 
 def refusals_over(now: datetime) -> Iterator[Due]:
-    """Refusals about which nobody asked the district in time (P14); where that lies with the office, it is late."""
+    """Yield a job item for each refusal not referred to the district in time, by the council or the sub-district
+    (P14).
+    """
     working_days, refused = calendar(), due_queries.in_state("refused")
     passed_on = due_queries.asking_with_office([one.id for one in refused])
     done = queries.done_keys("proposal.refusal_stands") if passed_on else set()
@@ -174,7 +182,7 @@ def refusals_over(now: datetime) -> Iterator[Due]:
 
 
 def refusal_stands(due: Due, now: datetime) -> None:
-    """End one, or disclose that the sub-district is late with it."""
+    """Make the refusal named by `due` final, or publish that the sub-district's decision on it is overdue."""
     proposal_id, _, occasion = due.key.partition(":")
     proposal = queries.by_id(int(proposal_id))
     if occasion == "office":

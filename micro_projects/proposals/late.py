@@ -1,4 +1,4 @@
-"""A draft after its window closed: what is true, the words to take along, when the next window opens."""
+"""Handling of drafts after the proposal period has closed."""
 
 from __future__ import annotations
 
@@ -16,32 +16,35 @@ from micro_projects.proposals.proposal.text_fields import SAID, Text
 
 
 def over(cycle: Cycle, now: datetime) -> bool:
-    """Whether nothing more can be submitted in a cycle."""
+    """Return whether the cycle no longer accepts proposals."""
     ends = cycles.phases(cycle.id)["proposing"].ends_at
     return cycle.state != "open" or (ends is not None and ends <= now)
 
 
 def unsent(proposal: Proposal, now: datetime) -> bool:
-    """Whether it is a draft that can no longer be submitted."""
+    """Return whether the proposal is a draft that can no longer be submitted."""
     ended = proposal.number is None and proposal.state in ("draft", "lapsed")
     return ended and over(queries.cycle_of(proposal), now)
 
 
 def leave(proposal: Proposal, now: datetime) -> None:
-    """Lead to what stays of such a draft."""
+    """Abort with a redirect to the proposal's page if it is a draft that can no longer be submitted."""
     if unsent(proposal, now):
         abort(redirect(url_for("proposals.proposal", code=proposal.code), 303))
 
 
 def again(proposal: Proposal, year: int, now: datetime) -> Cycle | None:
-    """The later cycle into which its words can go now."""
+    """Return the community's next cycle after `year` if it accepts proposals now, otherwise None."""
     following = page_queries.next_cycle(proposal.place_id, year)
     window = cycles.phases(following.id)["proposing"] if following else None
     return following if window and window_open(window.starts_at, window.ends_at, now) else None
 
 
 def page(words: Text, cycle: Cycle, now: datetime, kept: Proposal | None = None) -> tuple[str, int]:
-    """Nothing was saved; `kept`: the draft as it was saved before."""
+    """Render the 409 page for a draft sent too late, showing the unsaved text for copying.
+
+    `kept` is the stored draft, if any.
+    """
     following = page_queries.next_cycle(cycle.place_id, cycle.year)
     said = [(_(about.label), getattr(words, name)) for name, about in SAID.items()]
     if words.estimate:

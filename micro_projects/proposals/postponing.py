@@ -1,4 +1,4 @@
-"""The rule pack's notice delays proposing, it does not use it up: while nobody could propose, the year's dates move."""
+"""Postpone a cycle's dates while the notice of its rules (C1) blocks proposals, so no proposal time is lost."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ from micro_projects.web.formatting import ZONE
 
 _PACK = (Notice.cycle_id == Cycle.id) & (Notice.kind == "C1")
 _NOT_BY_RESIDENTS = ("urgent", "ratified", "not_ratified", "withdrawn")
-"""What the sub-district orders as urgent waits for no gate; it is withdrawn when an objection stops it."""
+"""States of urgent orders, which do not wait for C1; a stopped one is ``withdrawn``."""
 
 
 def pack_passed() -> ColumnElement[bool]:
-    """That a cycle's rule pack was let go, so that proposals could be submitted."""
+    """Build the SQL condition that a cycle's rules were released from their notice, allowing proposals."""
     let_go = NoticeSubject.released_at.is_not(None)
     return exists().where(NoticeSubject.subject_id == Cycle.id, let_go).correlate(Cycle)
 
 
 def _untouched() -> ColumnElement[bool]:
-    """That no resident's proposal is in."""
+    """Build the SQL condition that no resident has submitted a proposal in the cycle."""
     submitted = exists().where(
         ProposalCount.cycle_id == Phase.cycle_id,
         ProposalCount.in_state.not_in(_NOT_BY_RESIDENTS),
@@ -43,19 +43,24 @@ def _untouched() -> ColumnElement[bool]:
 
 
 def _before_d1() -> ColumnElement[bool]:
+    """Build the SQL condition that a cycle is open and has no D1 notice yet."""
     disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1").correlate(Cycle)
     return (Cycle.state == "open") & ~disclosed
 
 
 def _shut() -> ColumnElement[bool]:
-    """That the gate has not opened yet, or that a letter found late shut it again before the window's end."""
+    """Build the SQL condition that the C1 notice still blocks proposals, or blocks them again after a late-found
+    objection.
+    """
     too_late = exists().where(Objection.notice_id == Notice.id, _PACK, Objection.entered_at >= Phase.ends_at)
     again = holding("C1", Cycle.id) & ~too_late.correlate(Cycle, Phase)
     return (_untouched() & ~pack_passed()) | again
 
 
 def _running_out(now: Moment) -> Select[Phase, datetime | None, bool]:
-    """Windows of which little is left while their gate is shut, its earliest opening, whether it opened before."""
+    """Build a query for blocked proposal periods about to end, with the earliest release time and whether they were
+    open before.
+    """
     opens = select(func.max(Notice.gate_confirmed_at)).where(_PACK).correlate(Cycle).scalar_subquery()
     return (
         select(Phase, opens, pack_passed())
@@ -67,7 +72,7 @@ def _running_out(now: Moment) -> Select[Phase, datetime | None, bool]:
 
 
 def running_out(now: datetime) -> Iterator[Due]:
-    """Due before the window's end, so before whatever follows from that end."""
+    """Yield a job item for each blocked proposal period, due before it ends so that its end is never acted on."""
     for window, opens, _again in db.session.execute(_running_out(now)):
         if window.ends_at and days_late(window.starts_at, max(now, opens or now), ZONE):
             since = max(window.starts_at, window.ends_at - LEAST_LEFT)
@@ -75,7 +80,10 @@ def running_out(now: datetime) -> Iterator[Due]:
 
 
 def postpone(due: Due, now: datetime) -> None:
-    """To the day on which the gate can open; one that was open before, until twice the least is left from that day."""
+    """Postpone the proposal period named by `due` to the earliest release day.
+
+    One that was open before gets twice `LEAST_LEFT` from that day.
+    """
     cycle = cycles.by_id(int(due.key.partition(":")[0]))
     for window, opens, again in db.session.execute(_running_out(now).where(Cycle.id == cycle.id)).all():
         begins = max(now, opens or now)
@@ -85,7 +93,7 @@ def postpone(due: Due, now: datetime) -> None:
 
 
 def gate_opened(cycle_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
-    """Proposing begins now, for as long as was planned, where it was objected to or little of it is left."""
+    """When C1 is released, restart the proposal period in full if there was an objection or little time remains."""
     objected = exists().where(Objection.notice_id == Notice.id, _PACK).correlate(Cycle)
     shortened = (
         select(Cycle)

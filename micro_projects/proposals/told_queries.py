@@ -1,4 +1,4 @@
-"""Whether the vote on a proposal was put on notice, and when its D3 let it go."""
+"""Queries for whether the vote on a proposal was published and when its D3 notice released it."""
 
 from __future__ import annotations
 
@@ -27,25 +27,27 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def told(kind: str) -> ColumnElement[bool]:
-    """That the vote a `Proposal` has its state from was put on notice: not an earlier one, nor its correction."""
+    """Build the SQL condition that a full notice of `kind` was posted since a `Proposal` entered its current state."""
     return told_in_full(kind, Proposal.id).where(Notice.posted_at >= Proposal.state_since).exists()
 
 
 def is_told(proposal_id: int, kind: str) -> bool:
-    """The same of one proposal."""
+    """Return whether a full notice of `kind` was posted since the proposal entered its current state."""
     return bool(db.session.scalar(*_select_is_told(proposal_id, kind=kind)))
 
 
 @built_once
 def _select_is_told(proposal_id: int, *, kind: str) -> Select[bool]:
+    """Build the query behind `is_told`."""
     return select(told(kind)).select_from(Proposal).filter_by(id=proposal_id)
 
 
 def d3_let_go() -> ScalarSelect[datetime | None]:
-    """When the D3 in force let a `Proposal` go; NULL before. From then the officer has their time to decide (P14).
+    """Build a subquery for when D3 released a `Proposal`, which starts the approval deadline (P14); NULL until
+    then.
 
-    A letter found late, against D1 and D2 too, holds it again, and that time begins anew after it, unless it was
-    said to be over before.
+    A late-found objection to D1, D2 or D3 blocks it again and restarts the deadline, unless that was already
+    published as overdue.
     """
     objected, listed = get_alias(Notice, "objected D3"), get_alias(NoticeSubject, "objected D3")
     objections = (
@@ -82,17 +84,18 @@ def d3_let_go() -> ScalarSelect[datetime | None]:
 
 
 def let_go(proposal_id: int) -> datetime | None:
-    """The same of one proposal."""
+    """Return when the D3 notice released the proposal, or None if it has not."""
     return db.session.scalar(*_select_let_go(proposal_id))
 
 
 @built_once
 def _select_let_go(proposal_id: int) -> Select[datetime | None]:
+    """Build the query for when D3 released one proposal."""
     return select(d3_let_go()).select_from(Proposal).filter_by(id=proposal_id)
 
 
 def approval_key() -> ColumnElement[str]:
-    """Under which key the clock notes that a `Proposal`'s approval is overdue: another after each void."""
+    """Build a SQL expression for a `Proposal`'s overdue-approval job key, which changes after each voided vote."""
     void = select(func.max(JournalEntry.id)).correlate(Proposal)
     void = void.where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.void")
     return cast(Proposal.id, Text) + func.coalesce(":" + cast(void.scalar_subquery(), Text), "")

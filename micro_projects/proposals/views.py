@@ -1,4 +1,4 @@
-"""Reading proposals: the list of a cycle, a proposal's page with its whole life, its versions."""
+"""Public views of proposals: a cycle's list, a proposal's page and a single version."""
 
 from __future__ import annotations
 
@@ -44,13 +44,13 @@ WORDS = {
     "negative_list": NEGATIVE_LIST,
     "legal_grounds": LEGAL_GROUNDS,
 }
-"""What templates of this package read codes by."""
+"""Label tables passed to this package's templates."""
 
 
 @bp.get("/c/<place>/<int:year>/proposals")
 @allow("proposal.read")
 def listing(place: str, year: int) -> Any:
-    """A cycle's proposals, all or in parts."""
+    """List a cycle's proposals, with filters, search and a map."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     group, kind = request.args.get("part", ""), request.args.get("kind", "")
     typed = clean_line(request.args.get("q", "", type=str)[:80])
@@ -89,9 +89,10 @@ def listing(place: str, year: int) -> Any:
 
 
 def _parts(place: str, year: int, group: str, kind: str, counts: dict[str, int]) -> list[Any]:
-    """The list in parts by progress, each with how many there are: (word, address, whether it is this one)."""
+    """Return the list's status filter tabs as (label with count, URL, whether selected)."""
 
     def to(part: str | None) -> str:
+        """Return the list URL filtered by status group `part`."""
         return url_for("proposals.listing", place=place, year=year, part=part, kind=kind or None)
 
     every = (_("全部（%(n)s）", n=sum(counts.values())), to(None), group not in GROUPS)
@@ -109,16 +110,19 @@ def _parts(place: str, year: int, group: str, kind: str, counts: dict[str, int])
 
 
 def _sorts(place: str, year: int, group: str, kind: str) -> list[Any]:
-    """The list in parts by kind."""
+    """Return the list's kind filter tabs as (label, URL, whether selected)."""
 
     def to(sort: str | None) -> str:
+        """Return the list URL filtered by kind `sort`."""
         return url_for("proposals.listing", place=place, year=year, part=group or None, kind=sort)
 
     return [(_("各类"), to(None), not kind), *((_(word), to(k), k == kind) for k, word in KINDS.items())]
 
 
 def _lacking(sheet: page_queries.ProposalPage, why: str) -> list[str]:
-    """What a deferred one still lacks for the ballot; nothing where no vote in this cycle can come of it."""
+    """Return the names of a deferred proposal's unmet ballot conditions; empty if meeting them cannot lead to a
+    vote.
+    """
     if sheet.counted or sheet.carried_to or why in deferring.NOT_FOR_CONDITIONS:
         return []
     lines = condition_queries.load_conditions([sheet.proposal])[sheet.proposal.id]
@@ -128,7 +132,7 @@ def _lacking(sheet: page_queries.ProposalPage, why: str) -> list[str]:
 @bp.get("/proposals/<code>")
 @allow("proposal.read")
 def proposal(code: str) -> Any:
-    """A proposal from idea to settlement, at one address."""
+    """Show a proposal with its status, timeline and available actions."""
     actor, at = get_actor_or_none(), now()
     place_entry = actor.rolls[0].entry_id if actor and actor.rolls else 0
     judge_id = actor.id if actor and actor.roles & {"officer", "district"} else 0
@@ -178,7 +182,7 @@ def proposal(code: str) -> Any:
 @bp.get("/proposals/<code>/versions/<int:number>")
 @allow("proposal.read")
 def version(code: str, number: int) -> Any:
-    """One version, and what changed against the one before."""
+    """Show one version of a proposal and its changes from the previous one."""
     sheet = page_queries.load_proposal_page(code)
     new, old = page_queries.two_versions(sheet.proposal.id, number)
     return render_template(
@@ -193,12 +197,12 @@ def version(code: str, number: int) -> Any:
 
 @bp.app_template_global()
 def told_text(text: ProposalVersion | HasText | Text) -> Text:
-    """The words of a version, without what is withheld; of a draft; or as they are given."""
+    """Return the `Text` to display for a version (with redactions), a draft or a plain `Text`."""
     if isinstance(text, ProposalVersion):
         return withheld.redact_version(text)
     return text if isinstance(text, Text) else text.words
 
 
 def address(code: str) -> str:
-    """A proposal's page."""
+    """Return the URL of a proposal's page."""
     return url_for("proposals.proposal", code=code)

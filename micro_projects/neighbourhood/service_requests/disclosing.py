@@ -1,4 +1,4 @@
-"""What becomes of matters, in the public log: codes, offices and dates. What people wrote stays on its page."""
+"""Public log entries for service requests. They hold codes, roles and dates, never the text people wrote."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ assert set(CLOSED) == MACHINE.finals
 
 
 def opened(matter: Matter, now: datetime) -> None:
-    """Reported and dispatched."""
+    """Log publicly that a service request was reported and dispatched."""
     about = {"about": matter.about_code} if matter.about_id else {}
     words = build_message(OPENED[matter.kind], **about, matter=matter.code, due=matter.due_at)
     project = {"project": matter.about_code} if matter.about_id else {}
@@ -57,37 +57,40 @@ def opened(matter: Matter, now: datetime) -> None:
 
 
 def answered(matter: Matter, now: datetime) -> None:
-    """Answered; by which office."""
+    """Log publicly that a service request was answered, and by which role."""
     _disclose("matter.answered", matter, build_message(ANSWERED, matter=matter.code), now)
 
 
 def reopened(matter: Matter, now: datetime) -> None:
-    """The reporter said no."""
+    """Log publicly that a service request was reopened because its reporter says it is unsolved."""
     words = build_message(REOPENED, matter=matter.code, due=matter.due_at)
     _disclose("matter.reopened", matter, words, now, until=_until(matter), reopened=matter.reopened)
 
 
 def closed(matter: Matter, now: datetime, other: str = "") -> None:
-    """How it ended; `other` is the matter it was joined to."""
+    """Log publicly how a service request ended; `other` is the code of the request it was merged into."""
     more = {"other": other} if other else {}
     words = build_message(CLOSED[matter.state], matter=matter.code, **more)
     _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=other or None)
 
 
 def costly(matter: Matter, now: datetime, *, throughout: bool = True) -> None:
-    """Who has it cannot pay for it: anybody may make a proposal of it, `throughout` or while proposals are taken."""
+    """Log publicly that a service request needs funding and can become a proposal.
+
+    `throughout` is false if the proposal period does not cover that whole time.
+    """
     words = build_message(COSTLY if throughout else COSTLY_WHILE, matter=matter.code, due=matter.due_at)
     _disclose("matter.costly", matter, words, now, until=_until(matter))
 
 
 def proposed(matter: Matter, now: datetime, *, by_council: bool = False) -> None:
-    """Somebody did. A draft is nobody else's: its code comes with the proposal."""
+    """Log publicly that a service request became a proposal, without identifying the still private draft."""
     words = build_message(PROPOSED_TO_COUNCIL if by_council else PROPOSED, matter=matter.code)
     _disclose("matter.proposed", matter, words, now)
 
 
 def resumed(matter: Matter, now: datetime) -> None:
-    """No project came of it."""
+    """Log publicly that handling of a service request resumed because no project resulted."""
     words = build_message(RESUMED, matter=matter.code, due=matter.due_at)
     _disclose("matter.resumed", matter, words, now, until=_until(matter))
 
@@ -101,7 +104,7 @@ def built(
     by_council: bool = False,
     by_office: bool = False,
 ) -> None:
-    """It is a project now."""
+    """Log publicly that a service request was closed because its proposal became a project."""
     chosen = BUILT_BY_OFFICE if by_office else BUILT_BY_COUNCIL if by_council else CLOSED["built"]
     words = build_message(ORDERED if urgent else chosen, matter=matter.code, proposal=proposal)
     _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=None, became=proposal)
@@ -109,17 +112,19 @@ def built(
 
 @renamed(held="office")
 def overdue(matter: Matter, office: str, until: datetime, now: datetime) -> None:
-    """Not answered in time: by whom, and who has it now."""
+    """Log publicly that the role `office` missed the deadline `until`, and who holds the request now."""
     facts = {"until": until.isoformat(), "passed_to": matter.office if matter.office != office else None}
     words = build_message(OVERDUE[office], matter=matter.code, due=until)
     _disclose("matter.overdue", matter, words, now, **facts, held_by=office)
 
 
 def _until(matter: Matter) -> str:
+    """Return the service request's deadline as an ISO string."""
     assert matter.due_at is not None, "a matter that is dispatched has its limit"
     return matter.due_at.isoformat()
 
 
 def _disclose(kind: str, matter: Matter, words: Sentence, now: datetime, **facts: Any) -> None:
+    """Write a public log entry about a service request, adding its code, kind and assigned role to `facts`."""
     known = {"matter": matter.code, "kind": matter.kind, "held_by": matter.office}
     disclose_about(matter, kind, words, at=now, facts={**known, **facts})

@@ -1,4 +1,4 @@
-"""Whose a matter is: found by rule, never chosen by who would have to answer. And the lines of its course."""
+"""Rule-based assignment of service requests to staff roles, recusal, and history entries."""
 
 from __future__ import annotations
 
@@ -21,9 +21,10 @@ pack_of = cycles.pack_for
 
 
 def assign(matter: Matter, office: str, now: datetime, *, anew: bool = True) -> None:
-    """Give a matter to an office, or to the first above it in which somebody is free to act; with its limit.
+    """Assign a service request to the role `office`, set its deadline and notify the handlers.
 
-    Unless `anew`, the office that has it already does not begin its days again.
+    It goes up a level while nobody in the role is free of a conflict of interest. With `anew` false, the deadline
+    does not restart if the role is unchanged.
     """
     assign_all([matter], office, now, {matter.id: queries.reporters(matter)}, anew=anew)
 
@@ -36,7 +37,10 @@ def assign_all(
     *,
     anew: bool = True,
 ) -> None:
-    """The same for several of one place, office and duty; who gets many at once has one message."""
+    """Assign several service requests of one area, role and duty as `assign` does.
+
+    Large batches send one summary notification.
+    """
     first, limits = matters[0], dict[str, datetime]()
     found = queries.holders(first.path, first.firm_id, now, in_grid=first.grid_id is not None)
     told: dict[int, int] = {}
@@ -62,11 +66,13 @@ def assign_all(
 
 
 def invite(matter: Matter, office: str, by: Actor, now: datetime) -> bool:
-    """Another level helps: told, and on its desk until it said what it did. Whether there was anybody to ask."""
+    """Ask another level to assist with a service request; return False if that falls to the role already handling
+    it.
+    """
     found = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
     aside = apart(matter, found.names)
     office = rules.first_free(office, found.by_office, aside)
-    if office != matter.office:  # else who has it does all of it
+    if office != matter.office:  # otherwise the current handler does everything
         add_history_entry(matter, "invite", by, now, office=office)
         notifications.notify_about_request(
             found.by_office.get(office, frozenset()) - aside, notifications.TO_HELP, matter, now
@@ -75,7 +81,9 @@ def invite(matter: Matter, office: str, by: Actor, now: datetime) -> bool:
 
 
 def _days(matter: Matter) -> int:
-    """Working days until the answer: by the duty list where a line fits and nothing is dangerous, else by rule."""
+    """Return the working days allowed for an answer: from the duty list unless dangerous, otherwise from the cycle
+    rules.
+    """
     duty = lists.line(matter.line_id) if matter.topic != "danger" else None
     if duty is not None and duty.days is not None:
         return duty.days
@@ -84,7 +92,9 @@ def _days(matter: Matter) -> int:
 
 
 def apart(matter: Matter, names: Mapping[int, str], reporters: set[int] | None = None) -> set[int]:
-    """Who may not handle a matter: its reporters; of money and honesty also who is named, or has an interest."""
+    """Return the ids of people recused from a service request: its reporters and, for integrity complaints, anyone
+    named or interested.
+    """
     aside = set(queries.reporters(matter) if reporters is None else reporters)
     if matter.topic == "honesty":
         words = queries.complained(matter)
@@ -98,7 +108,7 @@ def apart(matter: Matter, names: Mapping[int, str], reporters: set[int] | None =
 
 
 def require_somebody_left(matter: Matter, joining: set[int], now: datetime) -> None:
-    """Refuse that so many more stand apart that nobody of the office that holds a matter could answer it."""
+    """Raise `Refused` if recusing the people in `joining` would leave nobody in the assigned role to answer."""
     if matter.state == "dispatched":
         found = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
         free = found.by_office.get(matter.office, frozenset()) - apart(matter, found.names)
@@ -106,7 +116,7 @@ def require_somebody_left(matter: Matter, joining: set[int], now: datetime) -> N
 
 
 def handles(by: Actor | None, matter: Matter) -> bool:
-    """Whether a matter is somebody's to answer now."""
+    """Return whether the actor holds the role assigned to the service request and is not recused."""
     if by is None or by.person_id is None:
         return False
     if matter.office == "contractor":
@@ -118,7 +128,10 @@ def handles(by: Actor | None, matter: Matter) -> bool:
 
 
 def answers_as(by: Actor, office: str, matter: Matter) -> bool:
-    """Whether somebody holds an office over a matter's place; a grid's is the worker of that very grid."""
+    """Return whether the actor holds the role `office` for the request's area.
+
+    ``grid`` means a worker of that exact grid.
+    """
     if office == "grid":
         return any(h.role == "worker" and h.path == matter.path for h in by.holdings)
     return by.holds(frozenset({office}), matter.home)
@@ -136,8 +149,11 @@ def add_history_entry(
     shown: bool = True,
     office: str = "",
 ) -> MatterTurn:
-    """One turn of a matter's course; written before the state moves, which the database looks at. `office`: another
-    than holds it, that helps."""
+    """Insert and return a history entry of a service request.
+
+    Call it before the state transition, because triggers check the history. `office` names an assisting role
+    instead of the assigned one.
+    """
     made = turn(matter, act, by, now, text, file_id=file_id, helper=helper, shown=shown, office=office)
     db.session.add(made)
     db.session.flush()
@@ -156,7 +172,7 @@ def turn(
     shown: bool = True,
     office: str = "",
 ) -> MatterTurn:
-    """The same, to be written together with others."""
+    """Build a history entry of a service request without adding it to the session."""
     return MatterTurn(
         matter_id=matter.id,
         act=act,

@@ -1,4 +1,6 @@
-"""Who reported or objected without an account and is on no roll: their name and contact go some years after."""
+"""Scheduled job that erases, after the retention period, the personal data of reporters and objectors without an
+account.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +25,9 @@ from micro_projects.neighbourhood.service_requests.queries import OPEN
 
 
 def select_forgotten(ended: Moment) -> Select[int]:
-    """People known by a code alone whose matter, or what it was joined to, had ended by then; objectors likewise."""
+    """Build a query for people known only by a tracking code whose service requests and objections all ended by
+    `ended`.
+    """
     own = get_alias(Matter, "own")
     needed = exists().where(
         own.reporter_id == PersonSecret.person_id,
@@ -42,13 +46,13 @@ def select_forgotten(ended: Moment) -> Select[int]:
 
 
 def forgotten(now: datetime) -> Iterator[Due]:
-    """The next of them."""
+    """Yield job items for the next batch of people whose personal data is due for erasure."""
     for person_id in db.session.scalars(select_forgotten(now - KEPT).limit(AT_ONCE)).all():
         yield Due(str(person_id), now)
 
 
 def forget(due: Due, now: datetime) -> None:
-    """One of them."""
+    """Erase the personal data of the person named by `due`, after checking it is still due."""
     this = PersonSecret.person_id == int(due.key)
     require_due(db.session.scalar(select_forgotten(now - KEPT).where(this)))
     forget_person(CLOCK_ACTOR, int(due.key), now)

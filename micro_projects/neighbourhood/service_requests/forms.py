@@ -1,4 +1,4 @@
-"""Forms of matters: shape only. Whoever reports fills in three things at most."""
+"""Forms for service requests. Business rules are checked by the actions."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from micro_projects.web.forms import Form, ValidationError, at_most, require_cho
 
 
 def choices(named: Iterable[tuple[str, str]]) -> list[SelectChoice]:
-    """A list in which nothing is chosen beforehand: for a step that cannot be taken back."""
+    """Build select choices with a blank first option, so nothing is preselected for an irreversible step."""
     return [SelectChoice("", _l("请选择")), *(SelectChoice(value, name) for value, name in named)]
 
 
 class Report(Form):
-    """A report. Who is signed in needs no name; a worker may fill it in for somebody at the counter."""
+    """Form for reporting a problem. Its fields depend on whether the user is signed in and is a worker."""
 
     topic = RadioField(
         _l("问题类型"),
@@ -36,7 +36,7 @@ class Report(Form):
     )
     photo = PhotoField(_l("照片"), description=_l("会公开，请不要拍到人脸和门牌号。"))
     resident = HiddenField()
-    """Whom a worker helps, by their entry on the roll, when they come from the counter."""
+    """The roll entry of the resident being assisted at the counter."""
     helping = BooleanField(_l("我在替到窗口来的居民填（代办）"))
     name = StringField(_l("您的称呼"), [at_most(60)])
     contact = StringField(_l("电话或者别的联系方式"), [at_most(100)])
@@ -49,19 +49,19 @@ class Report(Form):
             del self.name, self.contact
 
     def validate_helping(self, field: BooleanField) -> None:
-        """What a named resident said is not the worker's own report."""
+        """Require the "on behalf of" box when a worker enters someone's name or contact details."""
         if (self.name.data or self.contact.data) and not (field.data or self.resident.data):
             raise ValidationError(_l("填了居民的称呼或电话，请勾上这一项；是您自己反映的，请清空这两栏。"))
 
     def stranger(self, signed_in: bool) -> Stranger | None:
-        """Who reports it, when that is not whoever is signed in."""
+        """Return the reporter's name and contact details, or None if the signed-in user is the reporter."""
         if signed_in and not ("helping" in self and self.helping.data):
             return None
         return Stranger(self.name.data or "", self.contact.data or "")
 
 
 class Follow(Form):
-    """The code that came with a report."""
+    """Form for entering a report's tracking code."""
 
     code = StringField(
         _l("查询码"),
@@ -71,7 +71,7 @@ class Follow(Form):
 
 
 class Answer(Form):
-    """What was done."""
+    """Form for answering a service request."""
 
     text = TextAreaField(
         _l("答复"),
@@ -84,7 +84,7 @@ class Answer(Form):
 
 
 class Reason(Form):
-    """Why a matter goes to somebody else, or is not solved."""
+    """Form for the public reason behind a handling step."""
 
     text = TextAreaField(
         _l("理由"), [required(_l("请写一两句话。")), at_most(rules.LONGEST)], description=_l("会公开。")
@@ -92,7 +92,10 @@ class Reason(Form):
 
 
 class Reply(Form):
-    """Whether it is solved; between the two questions only that it is not, after all."""
+    """Form in which the reporter says whether the problem is solved.
+
+    Between the two questions it only offers reopening.
+    """
 
     solved = RadioField(
         _l("解决了吗？"),
@@ -116,12 +119,12 @@ class Reply(Form):
 
     @property
     def yes(self) -> bool:
-        """What they said, also on an older page that still asked."""
+        """Whether the reporter answered "solved", even from an outdated page."""
         return self._yes
 
 
 class Join(Form):
-    """Another matter about the same thing."""
+    """Form for choosing the service request to merge into."""
 
     other = SelectField(_l("和哪一件是同一件事"), [require_choice()], choices=[])
 

@@ -1,4 +1,4 @@
-"""What the office that holds a matter does: answers, sends it on with a reason, joins two that are one."""
+"""Actions of a service request's handler: answer, escalate, pass on, merge and publish."""
 
 from __future__ import annotations
 
@@ -35,13 +35,13 @@ from micro_projects.web.access import permit
 def answer(
     by: Actor, matter: Matter, text: str, now: datetime, *, photo: Prepared | None = None, alt: str = ""
 ) -> None:
-    """What was done, with a photo; then the reporter is asked whether it is solved."""
+    """Record the handler's answer, with an optional photo, and ask the reporters whether the problem is solved."""
     permit(by, "matter.answer", matter.place_id, matter.path)
     require(handles(by, matter), rules.NOT_YOURS)
     MACHINE.target(matter.state, "answer")
     text = clean_public_text(text)
     file = attach_file(by, photo, matter.ref, matter.place_id, matter.path, alt, now) if photo else None
-    if matter.office != "contractor":  # whoever answers has read it; a firm does not decide what is shown
+    if matter.office != "contractor":  # answering counts as review, except by a contractor
         _show(matter, now)
     add_history_entry(matter, "answer", by, now, text, file_id=file.id if file else None)
     apply_transition(matter, MACHINE, "answer", by=by, at=now, office=matter.office)
@@ -53,7 +53,7 @@ def answer(
 
 
 def send_back(by: Actor, matter: Matter, text: str, now: datetime) -> None:
-    """Not theirs: it goes one level up with the reason, once for each matter."""
+    """Send a service request one level up with a reason. Allowed once per request."""
     permit(by, "matter.return", matter.place_id, matter.path)
     _require_open(by, matter)
     require(not matter.returned and rules.ABOVE[matter.office] != matter.office, rules.RETURNED)
@@ -63,7 +63,7 @@ def send_back(by: Actor, matter: Matter, text: str, now: datetime) -> None:
 
 
 def pass_on(by: Actor, matter: Matter, text: str, now: datetime) -> None:
-    """The firm has to mend it after all, or now that nobody can be hurt any more."""
+    """Pass a warranty defect to the contractor for repair, with a reason."""
     permit(by, "matter.pass_on", matter.place_id, matter.path)
     _require_open(by, matter)
     require(matter.firm_id is not None and matter.office != "contractor", rules.NO_FIRM)
@@ -73,25 +73,29 @@ def pass_on(by: Actor, matter: Matter, text: str, now: datetime) -> None:
 
 
 def firm_reported(matter: Matter) -> bool:
-    """Whether who speaks for the firm is among its reporters: then the firm cannot hold it."""
+    """Return whether the contractor's representative is a reporter, in which case the contractor cannot handle the
+    request.
+    """
     return matter.firm_id is not None and award_queries.firm_person(matter.firm_id) in queries.reporters(
         matter
     )
 
 
 def _require_open(by: Actor, matter: Matter) -> None:
+    """Raise `Refused` unless the actor handles the service request and it still awaits an answer."""
     require(handles(by, matter), rules.NOT_YOURS)
     MACHINE.target(matter.state, "answer")
 
 
 def _hand(by: Actor, matter: Matter, act: str, office: str, now: datetime) -> None:
+    """Reassign the service request to the role `office` and write audit entry `act`."""
     was = matter.office
     assign(matter, office, now)
     journal.write_audit_entry(by, act, matter.ref, now, was=was, office=matter.office)
 
 
 def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:
-    """Two about the same thing go on as one; everybody who reported it is told, and may say whether it is solved."""
+    """Merge `matter` into the duplicate request `other` and notify its reporters, who become reporters of `other`."""
     permit(by, "matter.join", matter.place_id, matter.path)
     _require_open(by, matter)
     require(is_like(matter, other), rules.NOT_SAME)
@@ -100,7 +104,7 @@ def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:
     names = queries.holders(matter.path, None, now).names
     require_somebody_left(other, apart(matter, names, told), now)
     add_history_entry(matter, "join", by, now, other.code)
-    # those joined before move along, so that nobody has to follow a chain
+    # Repoint earlier merges so that chains never form.
     db.session.execute(update(Matter).where(Matter.joined_id == matter.id).values(joined_id=other.id))
     matter.joined_id = other.id
     apply_transition(matter, MACHINE, "join", by=by, at=now, other=other.code)
@@ -112,7 +116,7 @@ def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:
 
 
 def show(by: Actor, matter: Matter, now: datetime) -> None:
-    """Somebody of the community looked at what came without an account: it may be read by everybody."""
+    """Make the unreviewed text and photos of a reporter without an account public."""
     permit(by, "matter.show", matter.place_id, matter.path)
     require(may_show(by, matter), rules.NOT_YOURS)
     require(_show(matter, now), rules.SEEN)
@@ -120,7 +124,9 @@ def show(by: Actor, matter: Matter, now: datetime) -> None:
 
 
 def may_show(by: Actor | None, matter: Matter) -> bool:
-    """The office that holds it, the moderator; of what is not about money or honesty also the worker."""
+    """Return whether the actor may publish unreviewed text: the assigned role, the moderator or (except for
+    integrity complaints) a worker.
+    """
     if by is None or by.person_id is None:
         return False
     offices = {
@@ -132,6 +138,7 @@ def may_show(by: Actor | None, matter: Matter) -> bool:
 
 
 def _show(matter: Matter, now: datetime) -> int:
+    """Publish the request's unreviewed history entries and their unhidden photos; return the number of entries."""
     unseen = [turn for turn in queries.load_history(matter) if turn.shown_at is None]
     hidden = conduct.hidden("matter", [turn.id for turn in unseen]) if unseen else {}
     pictures = files.by_ids(turn.file_id for turn in unseen if turn.id not in hidden)
@@ -144,7 +151,7 @@ def _show(matter: Matter, now: datetime) -> int:
 
 
 def reveal(by: Actor, matter: Matter, now: datetime) -> tuple[str, str]:
-    """How to reach somebody who left their name and number for that: (name, contact). Journalled."""
+    """Return the reporter's (name, contact details) to the handler, and record the access in the audit trail."""
     permit(by, "matter.reveal", matter.place_id, matter.path)
     require(matter.office != "contractor" and handles(by, matter), rules.NOT_YOURS)
     contact = require_found(people.secret(matter.reporter_id, "contact"), rules.NO_CONTACT)

@@ -1,4 +1,4 @@
-"""What the office that holds a matter does on its page."""
+"""Views for the handler of a service request."""
 
 from __future__ import annotations
 
@@ -26,10 +26,11 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @bp.post("/matters/<code>/answer")
 @allow("matter.answer")
 def answer(code: str) -> Any:
-    """What was done."""
+    """Submit the handler's answer to a service request."""
     form = Answer()
 
     def do(matter: Matter, at: datetime) -> None:
+        """Save the answer from the form."""
         actions.answer(
             get_actor(), matter, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or ""
         )
@@ -40,7 +41,7 @@ def answer(code: str) -> Any:
 @bp.post("/matters/<code>/return")
 @allow("matter.return")
 def send_back(code: str) -> Any:
-    """Not ours, with the reason."""
+    """Send a service request one level up, with a reason."""
     form = Reason(prefix="back-")
     return step(
         code, "send_back", form, lambda matter, at: actions.send_back(get_actor(), matter, form.text.data, at)
@@ -50,7 +51,7 @@ def send_back(code: str) -> Any:
 @bp.post("/matters/<code>/pass-on")
 @allow("matter.pass_on")
 def pass_on(code: str) -> Any:
-    """The firm has to mend it."""
+    """Pass a service request to the contractor for repair."""
     form = Reason(prefix="on-")
     return step(
         code, "pass_on", form, lambda matter, at: actions.pass_on(get_actor(), matter, form.text.data, at)
@@ -60,7 +61,7 @@ def pass_on(code: str) -> Any:
 @bp.post("/matters/<code>/join")
 @allow("matter.join")
 def join(code: str) -> Any:
-    """It is the same as another."""
+    """Merge a service request into a duplicate."""
     form = Join(others=queries.others_open(queries.matter(code)))
     return step(
         code,
@@ -73,9 +74,13 @@ def join(code: str) -> Any:
 def step(
     code: str, name: str, form: Any, do: Callable[[Matter, datetime], None], *, public: bool = True
 ) -> Any:
-    """One step of a matter: the form checked, what would be `public` shown, refusals beside what was typed."""
+    """Handle one form submission on a service request by calling `do` in a write transaction.
+
+    With `public`, the log entries are previewed first. Errors re-render the page with the form under `name`.
+    """
 
     def as_shown(at: datetime) -> None:
+        """Run `do` unless a reporter has written more since the page was loaded."""
         matter = queries.matter(code)
         require_unchanged(queries.last_said(queries.load_history(matter)))
         do(matter, at)
@@ -90,20 +95,21 @@ def step(
 
 
 def _page(code: str, **sent: Any) -> Any:
+    """Render the service request's page with the submitted form and errors in `sent`."""
     return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **sent))
 
 
 @bp.post("/matters/<code>/show")
 @allow("matter.show")
 def show(code: str) -> Any:
-    """What came without an account may be read by everybody."""
+    """Publish the unreviewed text of a reporter without an account."""
     return step(code, "show", None, lambda matter, at: actions.show(get_actor(), matter, at), public=False)
 
 
 @bp.post("/matters/<code>/contact")
 @allow("matter.reveal")
 def reveal(code: str) -> Any:
-    """How to reach the reporter: the look is journalled."""
+    """Show the reporter's contact details to the handler; the access is audited."""
     return handle_form(
         None,
         lambda at: actions.reveal(get_actor(), queries.matter(code), at),

@@ -1,4 +1,4 @@
-"""What a matter may be joined to: one rule for the list on its page and for the act."""
+"""Queries for which service requests can be merged, shared by the page and the action."""
 
 from __future__ import annotations
 
@@ -13,27 +13,29 @@ from micro_projects.neighbourhood.service_requests.rules import HOLDING
 
 
 def joinable(matter: Matter) -> Select[Matter, str]:
-    """Matters about the same subject, with their first words.
+    """Build a query for the requests that `matter` can be merged into, each with its public report text.
 
-    What keeps a project's retention, or its clean end, is not ended by one that does not, nor by one that is solved.
-    Money and honesty stay among themselves; what is dangerous keeps its one day. Words that are hidden, or that
-    nobody looked at yet, are left out.
+    A request that blocks a project's retention or clean closure merges only into one that does too. Integrity
+    complaints merge only with each other, and dangers keep their one-day deadline. Hidden or unreviewed text is
+    returned empty.
     """
     return _like(matter).where(_keeps_limit_of(matter))
 
 
 def is_joinable(matter: Matter, other: Matter) -> bool:
-    """Whether one may be joined to the other."""
+    """Return whether `matter` can be merged into `other`."""
     return db.session.scalar(joinable(matter).where(Matter.id == other.id)) is not None
 
 
 def is_like(matter: Matter, other: Matter) -> bool:
-    """Whether one could be joined to the other, were it not for its limit."""
+    """Return whether `matter` could be merged into `other`, ignoring deadlines."""
     return db.session.scalar(_like(matter).where(Matter.id == other.id)) is not None
 
 
 def _keeps_limit_of(matter: Matter) -> ColumnElement[bool]:
-    """Nobody gains time by joining; a firm's defect goes only into one that the firm has yet to answer."""
+    """Build the SQL condition that merging does not extend the deadline of `matter` or take a defect from its
+    contractor.
+    """
     in_time = Matter.due_at <= matter.due_at if matter.due_at else false()
     if matter.office == "contractor":
         return and_(Matter.office == "contractor", Matter.state == "dispatched", in_time)
@@ -41,10 +43,11 @@ def _keeps_limit_of(matter: Matter) -> ColumnElement[bool]:
 
 
 def _like(matter: Matter) -> Select[Matter, str]:
+    """Build a query for open service requests with a subject, kind and topic compatible with `matter`."""
     query = _with_words().where(Matter.id != matter.id, Matter.state.in_(HOLDING))
     among_its_like = matter.topic == "honesty" or (matter.topic == "danger" and matter.office != "contractor")
     query = query.where(Matter.topic == matter.topic if among_its_like else Matter.topic != "honesty")
-    if matter.topic == "honesty":  # another office, or who answered, may be whom it names
+    if matter.topic == "honesty":  # another role, or whoever answered, may be the accused
         query = query.where(Matter.office == matter.office, Matter.state == "dispatched")
     if matter.about_id is None:
         query = query.join(SubjectRow, SubjectRow.id == Matter.id)
@@ -58,6 +61,7 @@ def _like(matter: Matter) -> Select[Matter, str]:
 
 
 def _with_words() -> Select[Matter, str]:
+    """Build a query for service requests with their report text, empty unless public."""
     first = and_(MatterTurn.matter_id == Matter.id, MatterTurn.act == "report")
     public = and_(MatterTurn.shown_at.is_not(None), MatterTurn.id.not_in(conduct.hidden_ids("matter")))
     return select(Matter, case((public, MatterTurn.text), else_="")).join(MatterTurn, first)

@@ -1,4 +1,4 @@
-"""Matters and their course. What the rules say about who ends one, the database holds too."""
+"""Models for service requests and their history, with triggers that enforce who may close one."""
 
 from datetime import datetime
 
@@ -21,6 +21,7 @@ from micro_projects.neighbourhood.service_requests.rules import (
 
 
 def _one_of(column: str, codes: object) -> str:
+    """Return SQL text requiring `column` to be one of `codes`."""
     return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
 
 
@@ -28,7 +29,7 @@ _FINALS = ", ".join(f"'{state}'" for state in sorted(MACHINE.finals))
 
 
 class Matter(IsSubject, HasState, Base):
-    """Something reported to be solved (诉求), with whoever has to answer it now. Its words are its turns'."""
+    """A service request (诉求) and the role assigned to it. Its text is stored in `MatterTurn`."""
 
     __tablename__ = "matter"
     __table_args__ = (
@@ -51,9 +52,10 @@ class Matter(IsSubject, HasState, Base):
     KIND = "matter"
 
     about_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"))
-    """The project it is about; none when it is the neighbourhood's."""
+    """The project concerned; None for a neighbourhood problem."""
     about_kind: Mapped[str]
-    """``place`` for the neighbourhood's, and then the community's code and what people call the trouble."""
+    """``place`` for a neighbourhood problem; the next two columns then hold the community code and a generic title.
+    """
     about_code: Mapped[str]
     about_title: Mapped[str]
     kind: Mapped[str]
@@ -61,47 +63,47 @@ class Matter(IsSubject, HasState, Base):
     topic: Mapped[str]
     """A key of `rules.TOPICS`."""
     office: Mapped[str]
-    """A key of `rules.OFFICES`: who answers, or answered."""
+    """The assigned role, a key of `rules.OFFICES`."""
     firm_id: Mapped[int | None] = mapped_column(ForeignKey("contractor.id"))
-    """The firm whose warranty covers it: of a defect only."""
+    """For a defect: the contractor whose warranty covers it."""
     reporter_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
-    """Whoever says whether it is solved; without an account somebody made known by their code only."""
+    """The reporter, who confirms whether it is solved. May be a person known only by a tracking code."""
     helper_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """The worker who entered it for them at the counter (代办)."""
     reported_at: Mapped[datetime]
     due_at: Mapped[datetime | None]
-    """When its present state should have ended: answered, asked again, let rest; none in a final one."""
+    """The deadline of the current state; None in a final state."""
     asked: Mapped[int]
     """How often the reporter was asked about the present answer."""
     reopened: Mapped[int]
     returned: Mapped[bool]
-    """Whether a handler has sent it on with a reason, which is possible once."""
+    """Whether a handler has used the single chance to send it up a level."""
     answered_at: Mapped[datetime | None]
-    """The first answer."""
+    """When it was first answered."""
     overdue_at: Mapped[datetime | None]
-    """The first time that an answer was late."""
+    """When it first became overdue."""
     joined_id: Mapped[int | None] = mapped_column(ForeignKey("matter.id"), index=True)
-    """The matter about the same thing that goes on instead."""
+    """The request it was merged into."""
     line_id: Mapped[int | None] = mapped_column(ForeignKey("list_line.id"), index=True)
-    """The line of the duty list that it was dispatched by."""
+    """The duty list line that determined its assignment."""
     grid_id: Mapped[int | None] = mapped_column(ForeignKey("place.id"))
     """The grid it lies in; the subject's path is then the grid's."""
     lon: Mapped[int | None]
-    """Where, as the phone or the map told it: WGS-84, in millionths of a degree."""
+    """The reported position: WGS-84, in millionths of a degree."""
     lat: Mapped[int | None]
     signal_id: Mapped[int | None] = mapped_column(ForeignKey("matter.id"), index=True)
-    """The signal that it raised together with others."""
+    """The cluster (signal) it became part of."""
     proposal_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"), index=True)
-    """What it became because it needs money; also one that came to nothing."""
+    """The proposal made from it, even if that failed."""
 
     @property
     def home(self) -> str:
-        """The path of its community, also when it lies in a grid."""
+        """The area path of the request's community, even if it lies in a grid."""
         return self.path if self.grid_id is None else f"{self.path.rstrip('/').rpartition('/')[0]}/"
 
 
 class MatterTurn(Base):
-    """One turn in the course of a matter (经过): who said or did what. Written once; shown once somebody looked."""
+    """An entry in the history (经过) of a service request. Immutable except for being published after review."""
 
     __tablename__ = "matter_turn"
     __table_args__ = (
@@ -118,15 +120,15 @@ class MatterTurn(Base):
     matter_id: Mapped[int] = mapped_column(ForeignKey("matter.id"), index=True)
     act: Mapped[str]
     office: Mapped[str]
-    """With whom the matter lay, as it happened."""
+    """The role assigned at the time."""
     by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """None: the clock."""
+    """None for the scheduler."""
     helper_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     text: Mapped[str]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     at: Mapped[datetime]
     shown_at: Mapped[datetime | None]
-    """Since when everybody reads it; None while words from somebody without an account were not looked at."""
+    """When it became public; None while text from a reporter without an account awaits review."""
 
 
 enforce_transitions("matter", MACHINE)
@@ -158,7 +160,7 @@ _REPORTER = (
     "(m.id = NEW.matter_id OR m.joined_id = NEW.matter_id OR m.signal_id = NEW.matter_id) "
     "AND m.reporter_id = NEW.by_id)"
 )
-# Whether it is solved says who reported it, never who answered it, not even for them at the counter.
+# Only a reporter confirms or denies a solution. Whoever answered cannot, even on a reporter's behalf.
 add_check_trigger(
     "matter_turn_reporter",
     "matter_turn",
@@ -171,7 +173,7 @@ add_check_trigger(
 )
 _LAST = "(SELECT COALESCE(MAX(t.id), 0) FROM matter_turn t WHERE t.matter_id = NEW.id AND t.act = '{act}')"
 _ANSWER, _YES, _NO = (_LAST.format(act=act) for act in ("answer", "confirm", "deny"))
-# Answered by an answer that came after the last "no"; solved by a "yes" that came after the last answer.
+# "answered" needs an answer after the last denial; "solved" needs a confirmation after the last answer.
 add_check_trigger(
     "matter_answered",
     "matter",
@@ -194,7 +196,7 @@ add_check_trigger(
         "= (SELECT s.place_id FROM subject s WHERE s.id = NEW.id))"
     ),
 )
-# X11: no retention goes back while a defect of that very project is open; another firm is paid from it for mending.
+# X11: retention is not released while the project has an open defect, except to pay for its repair.
 _HOLDING = ", ".join(f"'{state}'" for state in HOLDING)
 add_check_trigger(
     "posting_defect",

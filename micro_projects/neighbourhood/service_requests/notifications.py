@@ -1,4 +1,4 @@
-"""What is written to people about matters: never what was said, never who reported it."""
+"""Notifications about service requests. They never include the report's text or its reporter."""
 
 from __future__ import annotations
 
@@ -37,12 +37,12 @@ MANY = N_("%(number)d件居民反映没有按时答复，现在由您办理，�
 
 
 def many(person: int, number: int, now: datetime) -> None:
-    """One message about all that came to somebody at once."""
+    """Send a person one summary notification that `number` overdue service requests were assigned to them."""
     inbox.send_notification([person], build_message(MANY, number=number), "/desk", now, at_once=True)
 
 
 def notify_about_request(people: Iterable[int | None], msgid: str, matter: Matter, now: datetime) -> None:
-    """One message about a matter; its limit is told where the words have a place for it."""
+    """Send `people` the notification `msgid` about a service request, with its deadline if the message uses it."""
     facts: dict[str, object] = {"due": matter.due_at} if "%(due)" in msgid else {}
     if matter.topic == "honesty" and msgid not in (TO_ANSWER, TO_KNOW, TO_HELP):
         facts["private"] = True

@@ -1,4 +1,4 @@
-"""What the pages of matters show: a few statements each, whatever the number of rows."""
+"""Queries for service request pages and lists, each in a fixed number of statements."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ SHOWN = {
     "open": Matter.state.in_((*HOLDING, "costly", "proposed")),
     "solved": Matter.state.in_(("solved", "closed")),
 }
-"""Parts of a list; anything else shows all."""
+"""List filters by name; any other name shows everything."""
 
 PROJECTS = 100
-"""How many are offered to choose from; older ones have their own pages."""
+"""Number of recent projects offered for reporting."""
 
 
 class Figures(NamedTuple):
-    """How many, of one kind; what was joined to another counts once, what is hidden not at all."""
+    """Counts of service requests of one kind. Merged requests count once and hidden ones not at all."""
 
     kind: str
     reported: int
@@ -42,22 +42,23 @@ class Figures(NamedTuple):
     failed: int
     open: int
     unseen: int
-    """With words that nobody has looked at yet, so that not everybody reads them."""
+    """Requests with text awaiting review."""
 
 
 def reportable(place_id: int, limit: int = PROJECTS) -> Sequence[Project]:
-    """A community's newest projects, to choose the one something is wrong with: one statement."""
+    """Return a community's newest projects, for choosing one to report a problem about."""
     return db.session.scalars(*_reportable(place_id, limit)).all()
 
 
 @built_once
 def _reportable(place_id: int, limit: int) -> Select[Project]:
+    """Build the query for a community's newest projects."""
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
     return query.where(SubjectRow.place_id == place_id).order_by(Project.id.desc()).limit(limit)
 
 
 def figures(place_id: int) -> list[Figures]:
-    """A community's matters by kind: one statement."""
+    """Return the counts of a community's service requests, by kind."""
 
     return [
         Figures(row[0], *(int(value or 0) for value in row[1:]))
@@ -67,7 +68,10 @@ def figures(place_id: int) -> list[Figures]:
 
 @built_once
 def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, int, int]:
+    """Build the query that counts a community's service requests by kind and outcome."""
+
     def n(condition: ColumnElement[bool]) -> ColumnElement[int]:
+        """Build a SQL aggregate counting the rows that match `condition`."""
         return func.sum(case((condition, 1), else_=0))
 
     return (
@@ -90,7 +94,7 @@ def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, 
 
 
 def total(of: Sequence[Figures]) -> Figures:
-    """All kinds together."""
+    """Sum per-kind service request counts into one `Figures`."""
     return (
         Figures("", *(sum(column) for column in zip(*(row[1:] for row in of), strict=True))) if of else NONE
     )
@@ -100,54 +104,55 @@ NONE = Figures("", 0, 0, 0, 0, 0, 0, 0, 0)
 
 
 class Line(NamedTuple):
-    """One matter of a list, with its first words where everybody may read them."""
+    """A service request in a list, with its report text if readable."""
 
     matter: Matter
     words: str
 
 
 def of_place(place_id: int, part: str, before: int, limit: int) -> Sequence[Line]:
-    """A community's matters, newest first."""
+    """Return a page of a community's service requests, newest first, filtered by `part` (a key of `SHOWN`)."""
     return _lines(SubjectRow.place_id == place_id, part, before, limit)
 
 
 def troubles(place_id: int, limit: int) -> Sequence[Line]:
-    """What a community's residents reported last and is not done."""
+    """Return a community's newest open neighbourhood problems."""
     return _lines(and_(SubjectRow.place_id == place_id, Matter.about_id.is_(None)), "open", 0, limit)
 
 
 def of_subject(about_id: int, part: str, before: int, limit: int) -> Sequence[Line]:
-    """The matters about one project, newest first."""
+    """Return a page of the service requests about one project, newest first."""
     return _lines(Matter.about_id == about_id, part, before, limit)
 
 
 def of_reporter(person_id: int, before: int, limit: int) -> Sequence[Line]:
-    """What somebody reported, newest first; their own words are always there."""
+    """Return a page of a person's own service requests, newest first, including non-public text."""
     return _lines(Matter.reporter_id == person_id, "", before, limit, own=True)
 
 
 def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[Matter]:
-    """Open matters that a worker may know to be a resident's, answered ones first: one statement.
+    """Return a resident's open service requests that the worker may see at the counter, answered ones first.
 
-    Those entered for them at the counter, and their project's when it was judged not solved. What they sent
-    themselves no worker is told of; money and honesty only who wrote it down.
+    These are requests entered at the counter and those opened when the resident's project was judged unsolved.
+    Self-submitted ones are excluded, and integrity complaints are visible only to the worker who entered them.
     """
     return db.session.scalars(*_at_counter(person_id, place_id, worker_id)).all()
 
 
 def confided_to(turn_id: int) -> set[int | None] | None:
-    """Of words on money and honesty: the one worker who may know whose they are (call ``confided_to``)."""
+    """Return the ids of workers who may know who wrote an integrity complaint entry; None for other topics."""
     query = select(MatterTurn.helper_id).join(Matter, Matter.id == MatterTurn.matter_id)
     return set(db.session.scalars(query.where(MatterTurn.id == turn_id, Matter.topic == "honesty"))) or None
 
 
 def knows_reporter(worker_id: int, matter: Matter) -> bool:
-    """Whether a worker may know who reported an open matter."""
+    """Return whether the worker may know who reported this open service request."""
     return matter in at_counter(matter.reporter_id, matter.place_id, worker_id)
 
 
 @built_once
 def _at_counter(person_id: int, place_id: int, worker_id: int) -> Select[Matter]:
+    """Build the query for a resident's open service requests that a worker may see."""
     own = get_alias(Matter, "own")
     authored = select(Project.id).where(Project.id == own.about_id, Project.author_id == person_id).exists()
     theirs = select(func.coalesce(own.joined_id, own.id)).where(
@@ -163,6 +168,7 @@ def _at_counter(person_id: int, place_id: int, worker_id: int) -> Select[Matter]
 def _lines(
     where: ColumnElement[bool], part: str, before: int, limit: int, own: bool = False
 ) -> Sequence[Line]:
+    """Return a page of service requests matching `where`, blanking non-public report text unless `own`."""
     first = and_(MatterTurn.matter_id == Matter.id, MatterTurn.act == "report")
     query = (
         select(Matter, MatterTurn)
@@ -181,7 +187,9 @@ def _lines(
 
 
 def around(trouble: Matter, year: int) -> tuple[int, bool]:
-    """How many neighbours have the same, and whether the cycle that pays in a year is open, with reserve left."""
+    """Return the number of requests merged into `trouble`, and whether the year's open cycle has urgent reserve
+    left.
+    """
     paying = select_paying(trouble.place_id, year).with_only_columns(Cycle.id).correlate(None)
     reserves = select(Cycle.id).join(LedgerAccount, LedgerAccount.owner_id == Cycle.id)
     is_open = reserves.where(

@@ -1,4 +1,4 @@
-"""What a matter's page shows to whoever looks: everybody, its reporter, the office that holds it."""
+"""Template context for service request pages, according to the viewer's role."""
 
 from __future__ import annotations
 
@@ -32,38 +32,38 @@ from micro_projects.web.formatting import ZONE, get_place_name, last_minute
 from micro_projects.web.optimistic_lock import record_version
 
 SAYS = ("report", "confirm", "deny")
-"""Turns of the reporter."""
+"""Kinds of history entry written by the reporter."""
 
 
 class Turn(NamedTuple):
-    """One turn as somebody may read it."""
+    """A history entry prepared for the current viewer."""
 
     row: MatterTurn
     who: str
     words: str
-    """Empty when they are not for whoever looks."""
+    """Empty if the viewer may not read it."""
     photo: File | None
     standing: ModerationStatus | None
 
 
 class Looks(NamedTuple):
-    """What whoever looks is to a matter."""
+    """The viewer's relationship to a service request."""
 
     reporter: Actor | None
-    """For whom they speak: themselves, whose code they typed, or who came to their counter."""
+    """The reporter they act as: themselves, the holder of an entered tracking code, or a resident at the counter."""
     helper: Actor | None
-    """Who is signed in and speaks for somebody else."""
+    """The signed-in user, when acting for someone else."""
     handles: bool
     shows: bool
 
     @property
     def reads_all(self) -> bool:
-        """Whether they read what is not shown to everybody yet; a reporter reads only their own."""
+        """Whether the viewer can read all unreviewed text; a reporter reads only their own."""
         return self.handles or self.shows
 
 
 def speaker(matter: Matter) -> tuple[Actor | None, Actor | None]:
-    """Who speaks as a reporter of a matter in this browser, and who helps them."""
+    """Return (reporter, assisting user) for the current browser session; both None if it acts for no reporter."""
     me, followed = get_actor_or_none(), visiting.followed()
     if me is None and followed is None:
         return None, None
@@ -76,7 +76,7 @@ def speaker(matter: Matter) -> tuple[Actor | None, Actor | None]:
 
 
 def _at_counter(matter: Matter, me: Actor, resident: str) -> tuple[Actor | None, Actor | None]:
-    """The same when a worker brings along somebody of the roll, by the code of their entry."""
+    """Return (reporter, assisting worker) for a resident served at the counter; both None if not permitted."""
     who = helped(resident) if may(me, "matter.help", matter.place_id, matter.home) else None
     if who is None or matter not in page_queries.at_counter(who.entry.person_id, matter.place_id, me.id):
         return None, None
@@ -84,7 +84,7 @@ def _at_counter(matter: Matter, me: Actor, resident: str) -> tuple[Actor | None,
 
 
 def looks(matter: Matter, unseen: bool) -> Looks:
-    """What whoever looks is to a matter: nothing to somebody unknown, without a statement."""
+    """Return the current viewer's relationship to a service request. Runs no query for an anonymous visitor."""
     me = get_actor_or_none()
     return Looks(
         *speaker(matter),
@@ -94,7 +94,10 @@ def looks(matter: Matter, unseen: bool) -> Looks:
 
 
 def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
-    """The whole page; `sent` holds a form that was refused, by name, and `extra` lines."""
+    """Build the template context of a service request's page.
+
+    `sent` holds a rejected form by name and `extra` error lines.
+    """
     rows = queries.load_history(matter)
     unseen = any(turn.shown_at is None for turn in rows)
     look = looks(matter, unseen)
@@ -117,7 +120,8 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         offers["reply"] = reply_form(matter, formdata=None)
     record_version(queries.last_said(rows))
     told = next((name for name in sent if name in offers), "")
-    gone = not told and bool(sent.keys() - {"extra", "contact"})  # the frame says why, with what was typed
+    # the base template shows the error and the typed input
+    gone = not told and bool(sent.keys() - {"extra", "contact"})
     return {
         "matter": matter,
         "about": _about(matter),
@@ -149,7 +153,7 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
 
 
 def _about(matter: Matter) -> Described:
-    """The project, or the community."""
+    """Return the label and URL of the project or community that the service request concerns."""
     if matter.about_id is None:
         place = places.by_id(matter.place_id)
         return Described(get_place_name(place), url_for("neighbourhood.of_place", place=place.code))
@@ -158,17 +162,18 @@ def _about(matter: Matter) -> Described:
 
 
 def reply_form(matter: Matter, **kwargs: Any) -> forms.Reply:
-    """What its reporter may say now."""
+    """Build the reporter's reply form for the request's current state."""
     return forms.Reply(asked=matter.asked, open_=matter.state == "answered", **kwargs)
 
 
 def _by_code(look: Looks) -> bool:
+    """Return whether the viewer acts for a reporter other than the signed-in user."""
     me = get_actor_or_none()
     return look.reporter is not None and (me is None or me.person_id != look.reporter.person_id)
 
 
 def sentence(matter: Matter, *, mine: bool) -> str:
-    """Where it stands, with whom, until when; `mine`: as whoever reported it reads it."""
+    """Return a translated status sentence with handler and deadline; `mine` addresses it to the reporter."""
     office, due = _(rules.OFFICES[matter.office]), last_minute(matter.due_at)
     words = _(WORDS[matter.state]) if matter.state in WORDS else ""
     if matter.state == "dispatched" and matter.overdue_at is not None:
@@ -197,6 +202,7 @@ WORDS = {
 
 
 def _course(matter: Matter, rows: Any, look: Looks) -> list[Turn]:
+    """Prepare history entries for display, blanking text and photos the viewer may not see."""
     said = [turn.id for turn in rows if turn.act in SAYS and turn.text]
     standing = conduct.load_moderation_status({"matter": said}) if said else {}
     pictures = files.by_ids(turn.file_id for turn in rows)
@@ -221,22 +227,23 @@ def _course(matter: Matter, rows: Any, look: Looks) -> list[Turn]:
 
 
 def _photo(photo: File | None, by: Actor | None) -> File | None:
-    """A photo that whoever looks can open: one that nobody looked at yet only within the community's offices."""
+    """Return the photo if the viewer may open it, otherwise None. Unreviewed photos are for community staff only."""
     return photo if photo and (photo.public or (by and by.holds(READERS, photo.path))) else None
 
 
 def _who(turn: MatterTurn, officials: dict[int, str]) -> str:
+    """Return the public label for a history entry's author. Reporters stay anonymous."""
     if turn.by_id is None or turn.act == "invite":
         return str(_(rules.OFFICES[turn.office])) if turn.act in ("overdue", "invite") else ""
     if turn.act in SAYS:
         return str(_("反映人"))
-    if turn.act == "propose" and not turn.text:  # a draft, often the reporter's; an urgent order has its code
+    if turn.act == "propose" and not turn.text:  # hide a draft's author, who is often the reporter
         return ""
     return f"{_(rules.OFFICES[turn.office])} {officials.get(turn.by_id, '')}".strip()
 
 
 def list_page(lines: Any, part: str, here: str, **more: Any) -> dict[str, Any]:
-    """What every list of matters shows."""
+    """Build the template context shared by all service request lists, including the next-page URL."""
     return {
         "page": lines,
         "part": part,

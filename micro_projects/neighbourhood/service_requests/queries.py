@@ -1,4 +1,4 @@
-"""Reading matters for acts, other packages and the clock."""
+"""Service request queries for actions, scheduled jobs and other packages."""
 
 from __future__ import annotations
 
@@ -35,33 +35,34 @@ from micro_projects.neighbourhood.service_requests.rules import MACHINE, NO_MATT
 
 OPEN = Matter.state.not_in(MACHINE.finals)
 MOST_ALIKE = 500
-"""How many a matter's page offers to join it to."""
+"""Maximum number of merge candidates offered on a page."""
 
 
 def matter(code: str) -> Matter:
-    """The matter of that code; refused (404) when there is none."""
+    """Return the service request with this code. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(*_select_matter(code)), NO_MATTER)
 
 
 @built_once
 def _select_matter(code: str) -> Select[Matter]:
+    """Build the query for the service request with this code."""
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
     return query.where(SubjectRow.kind == "matter", SubjectRow.code == code)
 
 
 def by_id(matter_id: int) -> Matter:
-    """A matter, for the clock."""
+    """Return the service request with this id, which must exist."""
     return db.session.get_one(Matter, matter_id)
 
 
 def of_turn(turn_id: int) -> Matter:
-    """The matter that a turn belongs to."""
+    """Return the service request that a history entry belongs to."""
     query = select(Matter).join(MatterTurn, MatterTurn.matter_id == Matter.id)
     return db.session.scalars(query.where(MatterTurn.id == turn_id)).one()
 
 
 def next_code(place: Place) -> str:
-    """The code of the next matter of a community itself: ``FT-LH-M7``."""
+    """Return the code for a community's next neighbourhood service request, such as ``FT-LH-M7``."""
     query = select(SubjectRow.code).join(Matter, Matter.id == SubjectRow.id)
     query = query.where(SubjectRow.place_id == place.id, Matter.about_id.is_(None))
     last = db.session.scalar(query.order_by(SubjectRow.id.desc()).limit(1)) or "-M0"
@@ -69,23 +70,24 @@ def next_code(place: Place) -> str:
 
 
 def next_number(about_id: int) -> int:
-    """The number of a subject's next matter."""
+    """Return the sequence number for the next service request about a project."""
     return 1 + (db.session.scalar(select(func.count()).where(Matter.about_id == about_id)) or 0)
 
 
 def turns(matter_id: int) -> Sequence[MatterTurn]:
-    """A matter's course, oldest first."""
+    """Return a service request's history entries, oldest first."""
     return db.session.scalars(*_select_turns(matter_id)).all()
 
 
 @built_once
 def _select_turns(matter_id: int) -> Select[MatterTurn]:
+    """Build the query for a service request's history, oldest first."""
     query = select(MatterTurn).where(MatterTurn.matter_id == matter_id)
     return query.order_by(MatterTurn.id)
 
 
 def load_history(matter: Matter) -> Sequence[MatterTurn]:
-    """What its page shows, oldest first: of a signal also the reports that raised it."""
+    """Return a service request's history, oldest first; for a cluster (signal), include its member reports."""
     if matter.kind != "signal":
         return turns(matter.id)
     raised = select(Matter.id).where(Matter.signal_id == matter.id)
@@ -95,20 +97,20 @@ def load_history(matter: Matter) -> Sequence[MatterTurn]:
 
 
 def complained(matter: Matter) -> str:
-    """All that reporters wrote against somebody in it, and in what was joined to it."""
+    """Return all the reporters' text in a service request and those merged into it, joined by newlines."""
     query = select(MatterTurn.text).join(Matter, Matter.id == MatterTurn.matter_id)
     query = query.where(or_(Matter.id == matter.id, Matter.joined_id == matter.id))
     return "\n".join(db.session.scalars(query.where(MatterTurn.act.in_(("report", "deny")))))
 
 
 def last_said(course: Sequence[MatterTurn]) -> int:
-    """The newest turn in which a reporter wrote or showed something: what a page of the matter is about."""
+    """Return the id of the latest report or denial with content, or 0; used as the version for optimistic locking."""
     said = (one.id for one in course if one.act in ("report", "deny") and (one.text or one.file_id))
     return max(said, default=0)
 
 
 def reporters(matter: Matter) -> set[int]:
-    """Who reported it, and who reported what was joined to it or raised it as a signal."""
+    """Return the person ids of a request's reporter and the reporters of requests merged or clustered into it."""
     joined = select(Matter.reporter_id).where(
         or_(Matter.joined_id == matter.id, Matter.signal_id == matter.id)
     )
@@ -116,7 +118,7 @@ def reporters(matter: Matter) -> set[int]:
 
 
 def reporters_of(matters: Sequence[Matter]) -> dict[int, set[int]]:
-    """The same for several, by matter: one statement."""
+    """Return the reporters' person ids for several service requests, by request id, in one query."""
     found = {matter.id: {matter.reporter_id} for matter in matters}
     for joined_id, signal_id, person in db.session.execute(*_select_reporters_of(list(found))):
         for one in (joined_id, signal_id):
@@ -127,40 +129,44 @@ def reporters_of(matters: Sequence[Matter]) -> dict[int, set[int]]:
 
 @built_once
 def _select_reporters_of(ids: Sequence[int]) -> Select[int | None, int | None, int]:
+    """Build the query for the reporters of requests merged or clustered into those with these ids."""
     query = select(Matter.joined_id, Matter.signal_id, Matter.reporter_id)
     return query.where(or_(Matter.joined_id.in_(ids), Matter.signal_id.in_(ids)))
 
 
 def reported_by(person_id: int) -> Select[int]:
-    """Ids of the matters that somebody is a reporter of: their own, or what those were joined to."""
+    """Build a subquery for the ids of a person's service requests, following merges."""
     own = get_alias(Matter, "own")
     return select(func.coalesce(own.joined_id, own.id)).where(own.reporter_id == person_id)
 
 
 def asked(matter: Matter) -> set[int]:
-    """Who is asked whether it is solved: its reporters, but nobody who answered it."""
+    """Return the ids of the reporters to ask whether the problem is solved, excluding anyone who answered it."""
     return reporters(matter) - answerers(turns(matter.id))
 
 
 def answerers(turns_: Sequence[MatterTurn]) -> set[int | None]:
-    """Who answered in a course: none of them enters a reporter's reply."""
+    """Return the ids of the people who wrote an answer among these history entries."""
     return {turn.by_id for turn in turns_ if turn.act == "answer"}
 
 
 def has_account(person_id: int) -> bool:
-    """Whether somebody can sign in: their real name was checked."""
+    """Return whether the person has an account, which implies a verified identity."""
     return db.session.get(Account, person_id) is not None
 
 
 class Holders(NamedTuple):
-    """Who could handle a matter, by office, and what each is called in public."""
+    """Potential handlers of a service request by role, with their public names."""
 
     by_office: Mapping[str, frozenset[int]]
     names: Mapping[int, str]
 
 
 def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = False) -> Holders:
-    """Who holds which office over a place, and who speaks for the firm; `in_grid`: the place is a grid."""
+    """Return the people holding each handling role for an area, plus the contractor's representative.
+
+    `in_grid` means the area is a grid.
+    """
     rows = people.holders(path, now, ("worker", "affairs", "officer", "district"))
     by_office: dict[str, set[int]] = {}
     for h in rows:
@@ -173,22 +179,22 @@ def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = Fa
 
 
 def others_open(matter: Matter, limit: int = MOST_ALIKE) -> Sequence[tuple[str, str]]:
-    """The matters that one may be joined to, newest first: code and first words."""
+    """Return (code, report text) of the requests that `matter` can be merged into, newest first."""
     query = joinable(matter).order_by(Matter.id.desc()).limit(limit)
     return [(row[0].code, row[1]) for row in db.session.execute(query)]
 
 
-# -- what other packages ask ----------------------------------------------------------------------------------
+# Queries for other packages
 
 
 def has_open(about_id: int, kind: str) -> bool:
-    """Whether a matter of a kind about a subject is open."""
+    """Return whether a project has an open service request of `kind`."""
     query = select(Matter.id).where(Matter.about_id == about_id, Matter.kind == kind, OPEN)
     return db.session.scalar(query.limit(1)) is not None
 
 
 def said(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """What reporters wrote, for `conduct`."""
+    """Return reporters' history entries as contributions for moderation, by entry id."""
     query = (
         select(MatterTurn, SubjectRow)
         .join(SubjectRow, SubjectRow.id == MatterTurn.matter_id)
@@ -201,33 +207,33 @@ def said(ids: Sequence[int]) -> dict[int, ContributionText]:
 
 
 def photo_of(turn_id: int) -> File | None:
-    """The photo of one report (call ``photo_of``)."""
+    """Return the photo attached to a history entry, or None."""
     query = select(File).join(MatterTurn, MatterTurn.file_id == File.id)
     return db.session.scalar(query.where(MatterTurn.id == turn_id))
 
 
 def photo_only_for() -> ColumnElement[int]:
-    """The photo of a hidden report is its reporter's alone (call ``file_only_for``)."""
+    """Build a SQL expression for the only person who may open a `File`: the reporter, if its report is hidden."""
     beside = (MatterTurn.matter_id == File.subject_id, MatterTurn.file_id == File.id)
     return conduct.author_if_hidden("matter", MatterTurn.id, *beside)
 
 
-# -- the clock ---------------------------------------------------------------------------------------------
+# Queries for the scheduler
 
 
 def late(now: datetime) -> Sequence[Matter]:
-    """Matters that were not answered in time."""
+    """Return the service requests whose answer is overdue."""
     return _due("dispatched", now)
 
 
 TOGETHER = ("line_id", "grid_id", "office", "topic", "due_at")
-"""What late matters of one community have in common that are passed on together."""
+"""Columns that overdue requests must share to be escalated together."""
 
 
 def alike(matter: Matter) -> tuple[Any, ...]:
-    """The same for all that are passed on together.
+    """Return the grouping key for escalating overdue service requests together.
 
-    What is about a project, its money or honesty stands alone: who may handle it is found for each.
+    Only neighbourhood problems are grouped; other kinds need their handlers determined individually.
     """
     if matter.kind != "trouble":
         return (matter.id,)
@@ -235,7 +241,7 @@ def alike(matter: Matter) -> tuple[Any, ...]:
 
 
 def late_like(matter: Matter, now: datetime, most: int) -> Sequence[Matter]:
-    """It and others that the same office let lie of the same duty in the same place until the same moment."""
+    """Return up to `most` service requests, starting with `matter`, that can be escalated together with it."""
     if matter.kind != "trouble":
         return [matter]
     same = [getattr(Matter, name) == getattr(matter, name) for name in TOGETHER]
@@ -246,27 +252,28 @@ def late_like(matter: Matter, now: datetime, most: int) -> Sequence[Matter]:
 
 
 def to_ask(now: datetime) -> Sequence[Matter]:
-    """Answered four weeks ago: is it still solved?"""
+    """Return the answered service requests that are due their four-week follow-up question."""
     return [m for m in _due("answered", now, "solved") if m.asked < 2]
 
 
 def to_rest(now: datetime) -> Sequence[Matter]:
-    """Asked twice, and the time to reply is over."""
+    """Return the service requests whose follow-up question has expired unanswered."""
     return [m for m in _due("answered", now, "solved") if m.asked >= 2]
 
 
 def to_expire(now: datetime) -> Sequence[Matter]:
-    """Too dear for who has them, and nobody made a proposal of them."""
+    """Return the service requests needing funding that nobody made into a proposal in time."""
     return _due("costly", now)
 
 
 def proposed(proposal_id: int) -> Sequence[Matter]:
-    """Matters that wait for what becomes of a proposal."""
+    """Return the service requests that await the outcome of a proposal."""
     return db.session.scalars(*_proposed(proposal_id)).all()
 
 
 @built_once
 def _proposed(proposal_id: int) -> Select[Matter]:
+    """Build the query for service requests awaiting a proposal's outcome."""
     return (
         select(Matter)
         .where(Matter.proposal_id == proposal_id, Matter.state == "proposed")
@@ -275,22 +282,26 @@ def _proposed(proposal_id: int) -> Select[Matter]:
 
 
 def _due(state: str, now: datetime, *more: str) -> Sequence[Matter]:
+    """Return the service requests in the given states whose deadline has passed, earliest first."""
     query = select(Matter).where(Matter.state.in_((state, *more)), Matter.due_at <= now)
     return db.session.scalars(query.order_by(Matter.due_at, Matter.id)).all()
 
 
-# -- the desk ----------------------------------------------------------------------------------------------
+# Queries for the task list
 
 
 def to_answer(actor_id: int, offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
-    """What waits for somebody's answer, or their part of it: `offices` are (role, path); for a firm, what its person
-    has to mend."""
+    """Return the service requests awaiting a person's answer or assistance.
+
+    `offices` are their (role, area path) pairs.
+    """
     held = tuple(Holding(role, 0, path) for role, path in offices if role in OFFICES or role == "contractor")
     return db.session.scalars(*_to_answer(Actor(actor_id, "", held), limit)).all() if held else []
 
 
 @built_once
 def _to_answer(actor: Actor, limit: int) -> Select[Matter]:
+    """Build the query for service requests awaiting the actor's answer, excluding their own reports."""
     theirs = [one for h in actor.holdings if h.role != "contractor" for one in _of_office(h.role, h.path)]
     if "contractor" in actor.roles:
         theirs.append(and_(Matter.office == "contractor", Matter.firm_id.in_(_firms(actor.id))))
@@ -300,7 +311,7 @@ def _to_answer(actor: Actor, limit: int) -> Select[Matter]:
 
 
 def _of_office(role: str, path: str) -> Iterator[ColumnElement[bool]]:
-    """What an office over a place holds, or was asked to help with; a worker in a grid holds that grid's."""
+    """Yield SQL conditions for requests that a role at `path` holds or was asked to assist with."""
     below = starts_with(SubjectRow.path, path)
     if role == "worker":
         in_grid = and_(Matter.grid_id.is_not(None), SubjectRow.path == path)
@@ -310,7 +321,7 @@ def _of_office(role: str, path: str) -> Iterator[ColumnElement[bool]]:
 
 
 def asked_to_help(office: str) -> ColumnElement[bool]:
-    """That an office was invited to a matter and has not done its part."""
+    """Build the SQL condition that the role `office` was asked to assist with a request and has not yet replied."""
     asked, done = aliased(MatterTurn), aliased(MatterTurn)
     part = exists().where(
         done.matter_id == Matter.id, done.act == "part", done.office == office, done.id > asked.id
@@ -319,19 +330,20 @@ def asked_to_help(office: str) -> ColumnElement[bool]:
 
 
 def _firms(person_id: int) -> Select[int]:
+    """Build a subquery for the ids of the contractors a person represents."""
     return select(Contractor.id).where(Contractor.person_id == person_id)
 
 
 def unseen() -> ColumnElement[bool]:
-    """That a matter has words from somebody without an account that nobody looked at, or hid."""
+    """Build the SQL condition that a service request has text that is neither reviewed nor hidden."""
     turns = select(MatterTurn.matter_id).where(
         MatterTurn.shown_at.is_(None), MatterTurn.id.not_in(conduct.hidden_ids("matter"))
     )
-    return Matter.id.in_(turns)  # asked once, for however many matters
+    return Matter.id.in_(turns)  # uncorrelated, so it is evaluated once
 
 
 def stands() -> ColumnElement[bool]:
-    """That a matter's report is not hidden, or that a neighbour has the same trouble."""
+    """Build the SQL condition that a request's report, or that of a request merged into it, is not hidden."""
     hidden = select(MatterTurn.matter_id).where(
         MatterTurn.id.in_(conduct.hidden_ids("matter")), MatterTurn.act == "report"
     )
@@ -341,13 +353,14 @@ def stands() -> ColumnElement[bool]:
 
 
 def to_look(offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
-    """Matters with words from somebody without an account that nobody looked at: `offices` are (role, path)."""
+    """Return the service requests with unreviewed text that these (role, area path) pairs may review."""
     held = tuple(Holding(role, 0, path) for role, path in offices if role in ("worker", "moderator"))
     return db.session.scalars(*_to_look(Actor(0, "", held), limit)).all() if held else []
 
 
 @built_once
 def _to_look(actor: Actor, limit: int) -> Select[Matter]:
+    """Build the query for service requests with unreviewed text that the actor may review."""
     seen_by = {"worker": Matter.topic != "honesty", "moderator": true()}
     theirs = [and_(seen_by[h.role], starts_with(SubjectRow.path, h.path)) for h in actor.holdings]
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id).where(unseen(), or_(*theirs))

@@ -1,4 +1,4 @@
-"""Whoever reported a matter says whether it is solved: nobody else can end it well. "No" opens it again, twice."""
+"""Actions by which a reporter confirms or denies a solution. A request can be reopened twice."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from micro_projects.web.access import permit
 
 
 def confirm(by: Actor, matter: Matter, now: datetime, *, helper: Actor | None = None) -> None:
-    """It is solved. Said a second time, four weeks later, it ends the matter."""
+    """Record that the reporter considers the problem solved. Confirming the follow-up question closes the request."""
     _require_reporter(by, matter, helper)
     require(matter.state == "answered" or (matter.state == "solved" and matter.asked > 1), WRONG_STATE)
     add_history_entry(matter, "confirm", by, now, helper=helper)
@@ -30,7 +30,10 @@ def confirm(by: Actor, matter: Matter, now: datetime, *, helper: Actor | None = 
 
 
 def deny(by: Actor, matter: Matter, text: str, now: datetime, *, helper: Actor | None = None) -> None:
-    """It is not solved: handled again, the second time one level up; after that it ends as not solved."""
+    """Record that the reporter considers the problem unsolved and reopen the request.
+
+    The second denial escalates it; the third ends it as failed.
+    """
     _require_reporter(by, matter, helper)
     require(MACHINE.can(matter.state, "reopen"), WRONG_STATE)
     text = clean_public_text(text)
@@ -47,6 +50,7 @@ def deny(by: Actor, matter: Matter, text: str, now: datetime, *, helper: Actor |
 
 
 def _require_reporter(by: Actor, matter: Matter, helper: Actor | None) -> None:
+    """Raise `Refused` unless the actor is a reporter and neither they nor their helper answered the request."""
     permit(by, "matter.reply", matter.place_id, matter.path)
     require(by.person_id in queries.reporters(matter), rules.NOT_REPORTER)
     answered = queries.answerers(queries.turns(matter.id))
@@ -54,10 +58,12 @@ def _require_reporter(by: Actor, matter: Matter, helper: Actor | None) -> None:
 
 
 def _move(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:
+    """Apply transition `act`, attributing it to the helper on the reporter's behalf if there is one."""
     apply_transition(matter, MACHINE, act, by=helper or by, at=now, on_behalf_of=by.id if helper else None)
 
 
 def _end(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:
+    """Apply the final transition `act`, clear the deadline and log the closure publicly."""
     _move(by, helper, matter, act, now)
     matter.due_at = None
     db.session.flush()

@@ -1,4 +1,4 @@
-"""Whoever reported a matter comes back: by their code or their account, and says whether it is solved."""
+"""Views for reporters to track a service request and say whether it is solved."""
 
 from __future__ import annotations
 
@@ -30,14 +30,14 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/matters/follow")
 @allow("matter.follow")
 def follow() -> Any:
-    """Where the code is typed."""
+    """Show the form for entering a tracking code."""
     return render_template("neighbourhood/follow.html", form=Follow(formdata=None))
 
 
 @bp.post("/matters/follow")
 @allow("matter.follow")
 def follow_post() -> Any:
-    """A right code leads to its matter."""
+    """Check a tracking code, remember it in the session and redirect to its service request."""
     form = Follow()
     if not form.validate():
         return render_template("neighbourhood/follow.html", form=form), 422
@@ -54,7 +54,7 @@ def follow_post() -> Any:
 @bp.post("/matters/leave")
 @allow("matter.follow")
 def leave() -> Any:
-    """On a borrowed phone: forget the code, and of a visitor everything."""
+    """Forget the tracking code on a shared device; for an anonymous visitor, clear the whole session."""
     if get_actor_or_none() is None:
         return leave_for(url_for("neighbourhood.follow"))
     visiting.leave()
@@ -64,10 +64,11 @@ def leave() -> Any:
 @bp.post("/matters/<code>/reply")
 @allow("matter.reply")
 def reply(code: str) -> Any:
-    """Solved, or not, with what is still wrong."""
+    """Submit the reporter's reply on whether the problem is solved."""
     form = reply_form(queries.matter(code))
 
     def do(at: datetime) -> None:
+        """Confirm or deny the solution as the current reporter."""
         matter = queries.matter(code)
         by, helper = speaker(matter)
         by = require_found(by, rules.NOT_REPORTER)
@@ -87,4 +88,5 @@ def reply(code: str) -> Any:
 
 
 def _page(code: str, **sent: Any) -> Any:
+    """Render the service request's page with the submitted form and errors in `sent`."""
     return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **sent))

@@ -1,7 +1,7 @@
-"""What a matter is, to whom it goes, until when, and how it ends: pure.
+"""Pure rules of service requests: kinds, assignment, deadlines and the state machine.
 
-The program dispatches; nobody chooses their own complaint. Who reported it says whether it was solved, not who
-handled it; silence says neither.
+Assignment follows rules, so nobody picks their own complaint. Only the reporter says whether a problem is solved;
+silence counts as neither.
 """
 
 from __future__ import annotations
@@ -29,12 +29,12 @@ TOPICS = {
     "honesty": N_("钱或者廉洁方面的问题"),
     "other": N_("其他问题"),
 }
-"""What the reporter says it is about; the program derives the kind and the office."""
+"""Topics the reporter chooses from; the kind and handling role are derived from them."""
 OFFICES = {
     **{office: ROLES[office] for office in ("contractor", "worker", "affairs", "officer", "district")},
     "grid": N_("网格员"),
 }
-"""Who may hold a matter. A grid's is the worker who holds that role in the grid itself."""
+"""Roles that can handle a request. ``grid`` is the worker appointed to the grid itself."""
 ABOVE = {
     "contractor": "worker",
     "grid": "worker",
@@ -43,7 +43,7 @@ ABOVE = {
     "officer": "district",
     "district": "district",
 }
-"""One level up, for what is late, returned, or twice not solved."""
+"""The escalation target of each role, for requests that are overdue, sent up or denied twice."""
 
 _HANDLERS = " ".join(office for office in OFFICES if office in ROLES)
 MACHINE = Machine(
@@ -52,8 +52,9 @@ MACHINE = Machine(
         step("reported", "dispatch", "dispatched", f"resident {CLOCK}", "matters"),
         step("dispatched", "answer", "answered", _HANDLERS, "matters"),
         step("reported", "join", "joined", "resident", "matters"),
-        step("dispatched", "join", "joined", f"{_HANDLERS} {CLOCK}", "matters"),  # the clock: into a signal
-        # the clock takes these two only once more, for a matter whose proposal is carried into the next cycle
+        # the scheduler merges into clusters
+        step("dispatched", "join", "joined", f"{_HANDLERS} {CLOCK}", "matters"),
+        # The scheduler takes these two only when a request's proposal is carried into the next cycle.
         step("dispatched", "price", "costly", f"worker officer district {CLOCK}", "matters"),
         step("costly", "propose", "proposed", f"resident worker {CLOCK}", "matters"),
         step("costly", "expire", "dispatched", CLOCK, "matters"),
@@ -97,7 +98,7 @@ TONES = {
 }
 assert MACHINE.states == set(STATES) == set(TONES)
 HOLDING = ("reported", "dispatched", "answered")
-"""Nobody has said yet that it is solved: a defect keeps the retention and a clean end of its project."""
+"""States before a confirmed solution, in which a defect blocks its project's retention and clean closure."""
 
 ACTS = {
     "report": N_("反映"),
@@ -118,26 +119,28 @@ ACTS = {
     "resume": N_("提案没有办成，继续办理"),
     "build": N_("已经立项"),
 }
-"""The turns of a matter's course."""
+"""Labels for the kinds of history entry."""
 
 DANGER_DAYS = 1
-"""Working days until what may hurt somebody is answered."""
+"""Working days allowed for answering a report of danger."""
 ASK_AGAIN = timedelta(weeks=4)
-"""After the answer: whether it is still solved."""
+"""The delay between the answer and the follow-up question."""
 REPLY = timedelta(weeks=2)
 """How long the second question stays open."""
 MOST_REOPENED = 2
 ONE_BY_ONE = 5
-"""More matters that come to an office at once are told in one message."""
+"""Above this many requests assigned at once, one summary notification is sent."""
 LONGEST = 1000
 PER_ADDRESS, FROM_ALL = 6, 120
-"""Reports without an account within `people.rules.WINDOW`, from one address and from everywhere; mistakes too."""
+"""Rate limits on reports without an account within `people.rules.WINDOW`, per IP address and overall; invalid ones
+count too.
+"""
 CODE_TRIES, ALL_CODE_TRIES = 10, 2_000
-"""Wrong codes within the same time."""
+"""Rate limits on wrong tracking codes in the same window."""
 CODE_LENGTH, CODE_GROUP = 12, 4
 """A reporter's code: 54.8 random bits and a check character."""
 FOLLOWED = timedelta(minutes=30)
-"""How long a typed code holds in a browser."""
+"""How long a browser session remembers a tracking code."""
 
 NO_MATTER = Refusal("no_matter", N_("没有这件事。"), N_("请核对编号，或从社区的“居民反映”里查找。"), 404)
 NO_ABOUT = Refusal(
@@ -240,25 +243,25 @@ _MAIL = re.compile(r"[\w.+]+@\w+\.\w+", re.ASCII)
 
 
 def tells_contact(text: str) -> bool:
-    """Whether words that will be public hold a mobile number, an identity card's number or an e-mail address."""
+    """Return whether the text contains a mobile number, ID card number or e-mail address."""
     return bool(pii.numbers(text) or _MAIL.search(text))
 
 
 def in_warranty(in_use_on: date | None, until: date | None, today: date) -> bool:
-    """From the first day of use to the day before the retention may be released."""
+    """Return whether `today` is in the warranty period, from first use until the day before `until`."""
     return in_use_on is not None and until is not None and in_use_on <= today < until
 
 
 def kind_of(topic: str, warranty: bool) -> str:
-    """What the program makes of a report."""
+    """Return the kind of a project report: ``defect`` for damage or danger under warranty, otherwise ``concern``."""
     return "defect" if warranty and topic in ("work", "danger") else "concern"
 
 
 def falls_to(kind: str, topic: str) -> str:
-    """The office that a matter goes to first.
+    """Return the role that first handles a service request.
 
-    Money and honesty never go to those who spend it; what may hurt somebody goes to who is nearest, the firm mends
-    after. Everything else that broke within the warranty is the firm's.
+    Integrity complaints go to the supervisory committee, dangers to the community worker, and other warranty
+    defects to the contractor.
     """
     if topic == "honesty":
         return "affairs"
@@ -266,31 +269,33 @@ def falls_to(kind: str, topic: str) -> str:
 
 
 def to_mend_since(topic: str, since: datetime, passed_on: datetime | None) -> datetime | None:
-    """From when the firm's days to mend a defect run: a danger is not its turn until it is passed on."""
+    """Return when the contractor's repair period starts, or None for a danger not yet passed to it."""
     if passed_on is not None:
         return max(since, passed_on)
     return since if falls_to("defect", topic) == "contractor" else None
 
 
 def copied(office: str, kind: str) -> str:
-    """Who is told as well: the worker of what a firm has to mend, the officer of what residents judged not solved."""
+    """Return the role to copy on an assignment notification, or an empty string."""
     return "worker" if office == "contractor" else "officer" if kind == "unsolved" else ""
 
 
 def first_free(office: str, holders: Mapping[str, Collection[int]], apart: Collection[int]) -> str:
-    """That office, or the first above it in which somebody has nothing to do with the matter; else the highest."""
+    """Return `office`, or the first role above it with a holder not in `apart` (recused); failing that, the top
+    role.
+    """
     while office != ABOVE[office] and not set(holders.get(office, ())) - set(apart):
         office = ABOVE[office]
     return office
 
 
 def days(office: str, topic: str, matter_days: int, defect_days: int) -> int:
-    """Working days until the answer, by the pack's two limits."""
+    """Return the working days allowed for an answer, given the two limits from the cycle rules."""
     if topic == "danger" and office != "contractor":
         return DANGER_DAYS
     return defect_days if office == "contractor" else matter_days
 
 
 def after_no(office: str, reopened: int) -> str:
-    """Who handles what was not solved: the same once more, then one level up."""
+    """Return the role that handles a reopened request: the same one the first time, then one level up."""
     return office if reopened <= 1 else ABOVE[office]

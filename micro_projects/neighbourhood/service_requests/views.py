@@ -1,4 +1,4 @@
-"""Reading matters, and reporting one. Replies and handling stand in the ``*_views.py`` beside."""
+"""Views for reading service requests and reporting a problem with a project."""
 
 from __future__ import annotations
 
@@ -35,14 +35,14 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/matters/<code>")
 @allow("matter.read")
 def matter(code: str) -> Any:
-    """One matter: what it is, whose, until when, and its course."""
+    """Show a service request with its status and history."""
     return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now()))
 
 
 @bp.get("/c/<place>/matters")
 @allow("matter.read")
 def of_place(place: str) -> Any:
-    """A community's matters, and how they ended."""
+    """List a community's service requests with outcome statistics."""
     community, part = places.community(place), request.args.get("show", "")
     figures = page_queries.figures(community.id)
     rows = page_queries.of_place(community.id, part, paging.after_id(), paging.SIZE + 1)
@@ -59,7 +59,7 @@ def of_place(place: str) -> Any:
 @bp.get("/projects/<code>/matters")
 @allow("matter.read")
 def of_project(code: str) -> Any:
-    """What was reported about one project."""
+    """List the service requests about one project."""
     about, part = projects.project(code), request.args.get("show", "")
     rows = page_queries.of_subject(about.id, part, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
@@ -70,19 +70,19 @@ def of_project(code: str) -> Any:
 @bp.get("/matters/mine")
 @allow("matter.mine")
 def mine() -> Any:
-    """What I reported."""
+    """List the current user's own service requests."""
     rows = page_queries.of_reporter(get_actor().id, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
     return render_template("neighbourhood/mine.html", **list_page(page, "", url_for("neighbourhood.mine")))
 
 
-# -- reporting -------------------------------------------------------------------------------------------
+# Reporting
 
 
 @bp.get("/matters/new")
 @allow("matter.report")
 def report() -> Any:
-    """The form: three things at most."""
+    """Show the form for reporting a problem with a project."""
     about = _about()
     return _report_page(about, _form(about, formdata=None, resident=request.args.get("resident")))
 
@@ -90,7 +90,7 @@ def report() -> Any:
 @bp.post("/matters/new")
 @allow("matter.report")
 def report_post() -> Any:
-    """Send it; without an account, not too often from one address."""
+    """Submit a report about a project. Anonymous reports are rate limited by IP address."""
     about, signed_in = _about(), get_actor_or_none() is not None
     extra, status = (
         ([], 200) if signed_in else attempt(lambda: visiting.count_report(request.remote_addr or ""))
@@ -101,9 +101,11 @@ def report_post() -> Any:
 
 
 def _send(about: str, form: forms.Report) -> Any:
+    """Validate the report form, create the service request and redirect to it."""
     by, stranger = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
 
     def report(at: datetime) -> tuple[Matter, bool]:
+        """Create the service request; return it and whether its reporter has no account."""
         known = still_helped(form.resident.data) if "resident" in form else None
         made = actions.report(
             by or actions.VISITOR,
@@ -118,6 +120,7 @@ def _send(about: str, form: forms.Report) -> Any:
         return made, stranger is not None and known is None
 
     def sent(reported: tuple[Matter, bool]) -> str:
+        """Remember a reporter without an account in the session and return the request's URL."""
         made, without_account = reported
         if without_account:
             visiting.follow(made.reporter_id)
@@ -133,18 +136,21 @@ def _send(about: str, form: forms.Report) -> Any:
 
 
 def _about() -> Project:
+    """Return the project named by the ``about`` query argument. Raises `Refused` (404) if there is none."""
     code = request.args.get("about", "")
     require(code, rules.NO_ABOUT)
     return projects.project(code)
 
 
 def _form(about: Project, **kwargs: Any) -> forms.Report:
+    """Build the report form with the fields that suit the current user."""
     who = get_actor_or_none()
     worker = may(who, "matter.help", about.place_id, about.path)
     return forms.Report(signed_in=who is not None, worker=worker, **kwargs)
 
 
 def _report_page(about: Project, form: forms.Report, extra: Any = ()) -> str:
+    """Render the report form with the project's recent open service requests."""
     lines = page_queries.of_subject(about.id, "open", 0, 5)
     return render_template(
         "neighbourhood/report.html", about=about, form=form, extra=extra, lines=lines, rules=rules

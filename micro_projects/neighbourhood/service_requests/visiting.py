@@ -1,4 +1,4 @@
-"""People without an account: how often something may come from one address, and whose code this browser typed."""
+"""Rate limits and tracking-code sessions for reporters without an account."""
 
 from __future__ import annotations
 
@@ -21,17 +21,20 @@ _FOLLOWED = "followed"
 
 
 def count_report(address: str) -> None:
-    """One more report without an account, counted before its photo is looked at; refused when there were too many."""
+    """Count an anonymous report from an IP address, before its photo is processed.
+
+    Raises `Refused` (429) over the rate limit.
+    """
     _count({f"report|{address}": rules.PER_ADDRESS, "report": rules.FROM_ALL}, rules.TOO_MANY)
 
 
 def count_photo(address: str) -> None:
-    """The same for a photo that comes with a press on the map, before its report does."""
+    """Count an anonymous photo upload sent with a map click. Raises `Refused` (429) over the rate limit."""
     _count({f"photo|{address}": rules.PER_ADDRESS, "photo": rules.FROM_ALL}, rules.TOO_MANY)
 
 
 def typed(code: str, address: str) -> int:
-    """The person whose code it is; a right one is let through however many wrong ones came before."""
+    """Return the id of the person with this tracking code, or raise `Refused`. Only wrong codes are rate limited."""
     plain = base32.normalize_code(code)
     require(base32.is_valid_code(plain, rules.CODE_LENGTH), rules.MISTYPED, length=rules.CODE_LENGTH)
     person = queries.person_with(FOLLOW_CODE, plain)
@@ -42,6 +45,7 @@ def typed(code: str, address: str) -> int:
 
 
 def _count(limits: Mapping[str, int], refusal: Refusal) -> None:
+    """Record an attempt under each rate limit key, or raise `refusal` if any limit is reached."""
     keys = {queries.vault().index("matter", key): most for key, most in limits.items()}
     with begin_attempt() as at:
         minutes = max(
@@ -52,12 +56,12 @@ def _count(limits: Mapping[str, int], refusal: Refusal) -> None:
 
 
 def follow(person_id: int) -> None:
-    """This browser speaks for whoever has the code, for a while."""
+    """Remember in the session, for a limited time, that this browser acts for the person."""
     session[_FOLLOWED] = [person_id, now().isoformat()]
 
 
 def followed() -> Actor | None:
-    """For whom it speaks; nobody when no code was typed, or too long ago."""
+    """Return the reporter whose tracking code this browser entered, or None if absent or expired."""
     person_id, since = session.get(_FOLLOWED) or (None, "")
     if person_id is None or now() - datetime.fromisoformat(since) > rules.FOLLOWED:
         return None
@@ -65,10 +69,10 @@ def followed() -> Actor | None:
 
 
 def leave() -> None:
-    """Speak for them no more."""
+    """Remove the remembered reporter from the session."""
     session.pop(_FOLLOWED, None)
 
 
 def code_of(person_id: int) -> str:
-    """Their code as they write it down."""
+    """Return a person's tracking code, grouped for display."""
     return base32.grouped(queries.secret(person_id, FOLLOW_CODE) or "", rules.CODE_GROUP)

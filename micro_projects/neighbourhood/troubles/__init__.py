@@ -1,1 +1,5 @@
-"""Small troubles of the neighbourhood: reported with three words, dispatched by the duty list."""
+"""Everyday neighbourhood problems, the ``trouble`` kind of service request.
+
+Owns quick reporting, dispatch by the duty list, joint handling, clusters (signals) and conversion into proposals.
+Start with `actions.py`.
+"""

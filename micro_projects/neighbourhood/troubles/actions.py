@@ -1,4 +1,4 @@
-"""Reporting a small trouble: three words, the place, a photo. Whose it is, the duty list says."""
+"""Actions for reporting a neighbourhood problem or joining a neighbour's report."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from micro_projects.neighbourhood.troubles.rules import Spot
 from micro_projects.web.access import permit
 
 COMMUNITY = Spot()
-"""Nobody said where, but in which community."""
+"""The default location: somewhere in the community."""
 
 
 def report(
@@ -50,7 +50,10 @@ def report(
     stranger: Stranger | None = None,
     resident: RollEntry | None = None,
 ) -> Matter:
-    """Somebody reports a trouble. `duty`: the code of its line, `rules.DANGER`, or nothing: the words tell."""
+    """Create, dispatch and return a neighbourhood service request.
+
+    `duty` is a duty list code, `rules.DANGER`, or empty to match by text.
+    """
     permit(by, "matter.report", place.id, place.path)
     text = clean_public_text(text)
     at, grid = _located(place, spot)
@@ -80,6 +83,7 @@ def report(
 
 
 def _line(place: Place, text: str, duty: str) -> ListLine | None:
+    """Return the duty list line with code `duty`, or the one matching `text`; None for a danger or no match."""
     if duty == rules.DANGER:
         return None
     known = lists.duties(place.path)
@@ -89,7 +93,10 @@ def _line(place: Place, text: str, duty: str) -> ListLine | None:
 
 
 def _located(place: Place, spot: Spot) -> tuple[tuple[int, int] | None, Place | None]:
-    """The position, and the grid that it lies in or that was chosen."""
+    """Return the position and the grid that contains it or was chosen.
+
+    Raises `Refused` if either is outside the community.
+    """
     grids = {grid.code: grid for grid in places.grids(place.id)}
     if spot.at is not None:
         map_ = map_queries.in_force(place.id)
@@ -101,7 +108,7 @@ def _located(place: Place, spot: Spot) -> tuple[tuple[int, int] | None, Place | 
 
 
 def join_in(by: Actor, other: Matter, now: datetime, *, stranger: Stranger | None = None) -> Matter:
-    """A neighbour has the same trouble: one matter, and they too are told and asked."""
+    """Add the actor as a reporter of `other` ("me too"), by creating and returning a request merged into it."""
     permit(by, "matter.report", other.place_id, other.path)
     require(other.about_id is None and other.state in (*HOLDING, "costly"), rules.NOT_OPEN)
     require(by.person_id not in queries.reporters(other), rules.YOURS_ALREADY)

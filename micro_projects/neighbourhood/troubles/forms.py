@@ -1,4 +1,4 @@
-"""Forms of troubles: shape only. A photo, three words, the place; the rest is worked out."""
+"""Forms for reporting and handling neighbourhood problems."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from micro_projects.web.forms import Form, MoneyField, at_most, require_choice, 
 
 
 class Trouble(Report):
-    """A trouble of the neighbourhood. What was pressed on the map comes as `x`, `y` of a picture `width` wide."""
+    """Form for reporting a neighbourhood problem. A map click arrives as `x`, `y` in an image `width` pixels wide."""
 
     topic = None
     photo = PhotoField(_l("拍照上传"), description=_l("会公开，请不要拍到人脸和门牌号。"))
@@ -63,7 +63,7 @@ class Trouble(Report):
         ]
 
     def press(self, map_: Edition | None) -> None:
-        """Where the map was pressed goes into the form."""
+        """Convert a click on the map image into the form's longitude and latitude."""
         if map_ is None or self.x.data is None or self.y.data is None:
             return
         shown = self.width.data if self.width.data in SIZES else SIZES[0]
@@ -71,18 +71,18 @@ class Trouble(Report):
         self.mark(*map_.drawing.to.position((self.x.data + 0.5) * per_pixel, (self.y.data + 0.5) * per_pixel))
 
     def mark(self, lon: int | None, lat: int | None) -> None:
-        """The position that the form carries from now on."""
+        """Set the form's hidden position fields."""
         self.lon.data, self.lat.data = lon, lat
-        self.lon.raw_data = self.lat.raw_data = None  # else they are drawn as they came
+        self.lon.raw_data = self.lat.raw_data = None  # otherwise the submitted values are rendered
 
     def spot(self) -> Spot:
-        """Where it is, as told."""
+        """Return the position and grid entered in the form."""
         there = self.lon.data is not None and self.lat.data is not None
         return Spot((self.lon.data, self.lat.data) if there else None, self.grid.data or "")
 
 
 class Sort(Form):
-    """Which line of the duty list it is."""
+    """Form for choosing the duty list line of a service request."""
 
     duty = SelectField(_l("对应的清单事项"), [require_choice()], choices=[])
 
@@ -92,7 +92,7 @@ class Sort(Form):
 
 
 class Help(Form):
-    """Which level is to help."""
+    """Form for choosing the level asked to assist."""
 
     office = SelectField(_l("协办层级"), [require_choice()], choices=[])
 
@@ -102,7 +102,7 @@ class Help(Form):
 
 
 class Urgent(Form):
-    """What cannot wait for the residents' vote."""
+    """Form for ordering an urgent project."""
 
     why = TextAreaField(
         _l("为什么等不到投票"),
@@ -117,7 +117,7 @@ class Urgent(Form):
 
 
 class Part(Form):
-    """What a level that helps did."""
+    """Form in which an assisting level reports its work."""
 
     text = TextAreaField(
         _l("协办情况"),

@@ -1,4 +1,4 @@
-"""What may be done with a matter beside answering it, by who looks at it now."""
+"""The additional actions offered on a service request's page, by viewer."""
 
 from __future__ import annotations
 
@@ -23,7 +23,9 @@ from micro_projects.web.context import now
 
 
 def helps(who: Actor, matter: Matter, turns: Sequence[MatterTurn]) -> bool:
-    """Whether a part of it is somebody's to do; never of what they reported."""
+    """Return whether the actor has an open request to assist with this service request and is not one of its
+    reporters.
+    """
     asked = matter.state == "dispatched" and any(answers_as(who, one, matter) for one in open_parts(turns))
     return asked and who.id not in queries.reporters(matter)
 
@@ -31,7 +33,10 @@ def helps(who: Actor, matter: Matter, turns: Sequence[MatterTurn]) -> bool:
 def offers(
     matter: Matter, who: Actor | None, turns: Sequence[MatterTurn], *, handles: bool, in_cycle: bool = True
 ) -> dict[str, Any]:
-    """Forms by name, each empty. `in_cycle`: one is open, whose reserve can pay for what is urgent."""
+    """Return the blank forms the viewer may use on a service request, by name.
+
+    `in_cycle` means an open cycle has urgent reserve.
+    """
     found: dict[str, Any] = {}
     if who is None:
         return found
@@ -57,7 +62,9 @@ def offers(
 
 
 def _proposes(who: Actor, matter: Matter) -> bool:
-    """Somebody on the roll for themselves; a worker for a reporter whom they may know."""
+    """Return whether the actor may make the request a proposal: a resident on the roll, or a worker who knows the
+    reporter.
+    """
     if not may(who, "matter.propose", matter.place_id, matter.path):
         return False
     return who.roll_entry(matter.place_id) is not None or page_queries.knows_reporter(who.id, matter)

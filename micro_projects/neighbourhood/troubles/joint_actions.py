@@ -1,4 +1,4 @@
-"""What an office does with others: says which duty it is, asks another level to help, does its own part."""
+"""Actions for joint handling: classify a service request, ask another level to assist, and report assistance."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.web.access import permit
 
 
 def sort(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
-    """The program did not understand the words: whoever has it says which line it is, and it goes where that says."""
+    """Classify an unmatched service request under the duty list line `duty` and reassign it accordingly."""
     permit(by, "matter.sort", matter.place_id, matter.path)
     _require_held(by, matter)
     require(matter.about_id is None and matter.line_id is None, rules.SORTED)
@@ -46,7 +46,7 @@ def sort(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
 
 
 def ask_help(by: Actor, matter: Matter, office: str, now: datetime) -> None:
-    """Another level is to do its part (联合办理); whoever has the matter still answers."""
+    """Ask the level `office` to assist with a service request (联合办理); the handler still gives the answer."""
     permit(by, "matter.ask_help", matter.place_id, matter.path)
     _require_held(by, matter)
     invited = {turn.office for turn in queries.turns(matter.id) if turn.act == "invite"}
@@ -57,7 +57,7 @@ def ask_help(by: Actor, matter: Matter, office: str, now: datetime) -> None:
 
 
 def do_part(by: Actor, matter: Matter, text: str, now: datetime) -> None:
-    """What a level that was asked to help did."""
+    """Record what an assisting level did for a service request."""
     permit(by, "matter.do_part", matter.place_id, matter.path)
     MACHINE.target(matter.state, "answer")
     office = next(
@@ -69,5 +69,6 @@ def do_part(by: Actor, matter: Matter, text: str, now: datetime) -> None:
 
 
 def _require_held(by: Actor, matter: Matter) -> None:
+    """Raise `Refused` unless the actor handles the service request and it still awaits an answer."""
     require(handles(by, matter), matter_rules.NOT_YOURS)
     MACHINE.target(matter.state, "answer")

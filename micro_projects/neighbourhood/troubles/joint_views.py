@@ -1,4 +1,4 @@
-"""What an office does with others on a matter's page."""
+"""Views for classifying and jointly handling service requests."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.web.context import get_actor
 @bp.post("/matters/<code>/sort")
 @allow("matter.sort")
 def sort(code: str) -> Any:
-    """Say which duty it is."""
+    """Classify a service request under a duty list line."""
     form = Sort(prefix="sort-", duties=lists.duties(queries.matter(code).home))
     return step(
         code,
@@ -32,7 +32,7 @@ def sort(code: str) -> Any:
 @bp.post("/matters/<code>/help")
 @allow("matter.ask_help")
 def ask_help(code: str) -> Any:
-    """Ask another level to do its part."""
+    """Ask another level to assist with a service request."""
     form = Help(prefix="help-", levels=LEVELS)
     return step(
         code,
@@ -46,7 +46,7 @@ def ask_help(code: str) -> Any:
 @bp.post("/matters/<code>/part")
 @allow("matter.do_part")
 def do_part(code: str) -> Any:
-    """What we did of it."""
+    """Submit an assisting level's report of its work."""
     form = Part(prefix="part-")
     return step(
         code,

@@ -1,4 +1,4 @@
-"""One line from a reported trouble to the project that came of it, and to what was reported again afterwards."""
+"""The timeline from a service request through its proposal and project to later complaints."""
 
 from __future__ import annotations
 
@@ -18,12 +18,14 @@ from micro_projects.proposals.proposal.showing import life as proposal_life
 from micro_projects.web.formatting import moment
 
 TOLD = ("report", "answer", "deny", "confirm", "overdue", "price", "propose", "resume", "build")
-"""Turns that the line shows."""
+"""Kinds of history entry shown in the timeline."""
 MOST = 100
 
 
 def line(matter: Matter) -> list[dict[str, Any]]:
-    """The whole line that a matter stands on; nothing when neither a proposal nor a project belongs to it."""
+    """Return the timeline entries linking a service request to its proposal and project; empty if there is no such
+    link.
+    """
     proposal_id = matter.proposal_id or _proposal_of(matter)
     if proposal_id is None:
         return []
@@ -32,29 +34,34 @@ def line(matter: Matter) -> list[dict[str, Any]]:
     for one, turn in _turns(proposal_id):
         (before if one.proposal_id == proposal_id else after).append(_shown(one, turn))
     if not before:
-        return []  # the project's own page tells its life
+        return []  # the project page has its own timeline
     proposal = proposals.by_id(proposal_id)
     return [*before, *([] if proposal.number is None else _proposed(proposal)), *after]
 
 
 def _proposal_of(matter: Matter) -> int | None:
+    """Return the id of the proposal behind the project that the request concerns, or None."""
     if matter.about_id is None:
         return None
     return db.session.scalar(select(Project.proposal_id).where(Project.id == matter.about_id))
 
 
 def _proposed(proposal: Any) -> Iterator[dict[str, Any]]:
+    """Yield the timeline entries of a proposal, starting with its title."""
     yield {"title": _("提案：%(title)s", title=proposal.title), "url": f"/proposals/{proposal.code}"}
     yield from proposal_life(proposal)
 
 
 def _turns(proposal_id: int) -> list[tuple[Matter, MatterTurn]]:
-    """What was said and done about the matters before a proposal and after its project."""
+    """Return the (request, history entry) pairs of requests that led to a proposal or reported its project
+    unsolved.
+    """
     return [(row[0], row[1]) for row in db.session.execute(*_select_turns(proposal_id))]
 
 
 @built_once
 def _select_turns(proposal_id: int) -> Select[Matter, MatterTurn]:
+    """Build the query for the history of service requests linked to a proposal or its project."""
     project = select(Project.id).where(Project.proposal_id == proposal_id).scalar_subquery()
     return (
         select(Matter, MatterTurn)
@@ -71,6 +78,7 @@ def _select_turns(proposal_id: int) -> Select[Matter, MatterTurn]:
 
 
 def _shown(matter: Matter, turn: MatterTurn) -> dict[str, Any]:
+    """Convert a service request's history entry to a timeline entry."""
     again = turn.act == "report" and matter.kind == "unsolved"
     return {
         "when": moment(turn.at),

@@ -1,4 +1,4 @@
-"""A grid worker's round on the phone: my grid, today. The page and its forms open without a connection."""
+"""A grid worker's mobile task list and answer page, both usable offline."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ MOST = 50
 
 
 def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
-    """What a worker has to see to on the spot, soonest first: one statement."""
+    """Return the service requests awaiting a worker's answer as mobile tasks, earliest deadline first."""
     offices = [(h.role, h.path) for h in actor.holdings if h.role == "worker"]
     if not offices:
         return []
@@ -43,7 +43,7 @@ def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
 
 
 def page(matter: Matter, who: Actor) -> str:
-    """The form that the phone keeps; what was reported only for whoever answers it, and nothing that is hidden."""
+    """Render the offline answer form. Only the handler sees the report text, and never hidden text."""
     theirs = matter.state == "dispatched" and handles(who, matter)
     course = queries.load_history(matter)
     turns = [one for one in course if theirs and one.act in ("report", "deny") and one.text]

@@ -1,4 +1,4 @@
-"""Answering a matter on the spot, whenever there is a connection."""
+"""Views for answering a service request on site from a mobile phone."""
 
 from __future__ import annotations
 
@@ -18,17 +18,18 @@ from micro_projects.web.optimistic_lock import require_unchanged
 @bp.get("/supervise/matters/<code>")
 @allow("matter.answer")
 def phone_answer(code: str) -> Any:
-    """What was reported, and the answer's form."""
+    """Show the mobile answer form for a service request."""
     return phone.page(queries.matter(code), get_actor())
 
 
 @bp.post("/supervise/matters/<code>")
 @allow("matter.answer")
 def send_answer(code: str) -> Any:
-    """An answer from the phone, whenever it was written."""
+    """Receive an answer from a mobile phone, possibly written offline."""
     matter, form = queries.matter(code), Answer()
 
     def write(at: datetime) -> Ids:
+        """Save the answer and return the id of its history entry as the last of three record ids."""
         require_unchanged(queries.last_said(queries.load_history(matter)))
         photo, alt = form.photo.prepared, form.alt.data or ""
         handling_actions.answer(get_actor(), matter, form.text.data, at, photo=photo, alt=alt)

@@ -1,4 +1,4 @@
-"""Where reporters marked a trouble, for whoever has to go there: a phone's position may be somebody's home."""
+"""Reported positions, shown only to handlers because a position may be someone's home."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ MOST = 20
 
 
 class Positions(NamedTuple):
-    """Longitudes and latitudes as people read them; on the map, where there is one, under their numbers."""
+    """Formatted coordinates, with numbered map markers if the community has a map."""
 
     degrees: list[tuple[str, str]]
     map: map_queries.Edition | None
@@ -25,7 +25,7 @@ class Positions(NamedTuple):
 
 
 def of(matter: Matter) -> Positions | None:
-    """Its own; of a signal those of the reports that raised it. No statement for a matter without one."""
+    """Return the reported position of a service request, or those of a cluster's reports; None if there are none."""
     reports = [matter]
     if matter.kind == "signal":
         query = select(Matter).where(Matter.signal_id == matter.id, Matter.lon.is_not(None))

@@ -1,4 +1,4 @@
-"""A matter that needs money: who has it says so, somebody makes a proposal of it, what becomes of that comes back."""
+"""Actions that turn a service request needing money into a proposal and follow the outcome."""
 
 from __future__ import annotations
 
@@ -36,7 +36,9 @@ from micro_projects.web.access import permit
 
 
 def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
-    """It costs more than the unit may spend: for four weeks anybody on the roll may make a proposal of it."""
+    """Mark a service request as needing funding, so any resident on the roll can make it a proposal within four
+    weeks.
+    """
     permit(by, "matter.price", matter.place_id, matter.path)
     require(handles(by, matter), matter_rules.NOT_YOURS)
     require(matter.kind != "defect", rules.FIRM_PAYS)
@@ -56,9 +58,9 @@ def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
 
 
 def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
-    """One press: a draft with the matter's words and history, for whoever presses to go on with.
+    """Create and return a draft proposal from a service request that needs funding.
 
-    A worker presses for the reporter, when that is somebody of the roll whom they may know: the draft tells who.
+    A worker may do so only for a reporter on the roll whom they may know, since the draft names its author.
     """
     permit(by, "matter.propose", matter.place_id, matter.path)
     MACHINE.target(matter.state, "propose")
@@ -77,6 +79,7 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
 
 
 def _wait_for(made: Proposal, matter: Matter, by: Actor, now: datetime) -> None:
+    """Link a service request to the proposal `made`, suspend its deadline and notify the other reporters."""
     add_history_entry(matter, "propose", by, now)
     matter.proposal_id = made.id
     apply_transition(matter, MACHINE, "propose", by=by, at=now, proposal=made.id)
@@ -89,20 +92,22 @@ def _wait_for(made: Proposal, matter: Matter, by: Actor, now: datetime) -> None:
 
 
 def _by_council(proposal: Proposal) -> bool:
-    """Whether the council resolves on it: as the pack says, or because too few voted in its round."""
+    """Return whether the council rather than residents decides the proposal, by cycle rules or because of low
+    turnout.
+    """
     row = rounds.on_ballot_of(proposal.id)
     return (row[1] if row else proposal_queries.cycle_of(proposal).pack).resolve_by == "council"
 
 
 def words(matter: Matter) -> Text:
-    """What a proposal begins with: what was reported, and why it was not simply done."""
+    """Build a proposal's initial text from a service request's public reports and the reason it needs funding."""
     turns = [
         turn for turn in queries.load_history(matter) if turn.act in ("report", "deny", "price") and turn.text
     ]
     hidden = conduct.hidden("matter", [turn.id for turn in turns if turn.act != "price"])
     told = [turn.text for turn in turns if turn.id not in hidden and turn.shown_at is not None]
     *first, last = [*dict.fromkeys(told), f"（居民反映 {matter.code}）"]  # zh only
-    while len("\n".join([*first, last])) > LONGEST_TEXT:  # the reason stays; the page has all
+    while len("\n".join([*first, last])) > LONGEST_TEXT:  # drop earlier reports but keep the reason
         del first[-2]
     where = places.at(matter.path)
     return Text(
@@ -117,22 +122,22 @@ def words(matter: Matter) -> Text:
 
 
 def expire(by: Actor, matter: Matter, now: datetime) -> None:
-    """Nobody made a proposal of it in four weeks: the level above handles it. The clock."""
+    """Escalate a service request that nobody made into a proposal within four weeks. Called by the scheduler."""
     permit(by, "matter.settle_proposal", matter.place_id, matter.path)
     require(matter.state == "costly" and matter.due_at and matter.due_at <= now, matter_rules.NOT_DUE)
     _go_on(matter, "expire", ABOVE[matter.office], now)
 
 
 def proposal_moved(proposal: Proposal, act: str, now: datetime) -> None:
-    """The proposal that a matter became is a project now, or will never be one, or goes on in the next cycle."""
+    """Update the service requests linked to a proposal that was approved, merged, ended or carried over."""
     if act == "submit" and proposal.carried_from_id is not None:
         _take_along(proposal, now)
     if proposal.state not in PROPOSAL.finals or (
         proposal.state in ("ratified", "not_ratified") and act != "stop"
     ):
-        return  # what could not wait is built once its notice is over
+        return  # an urgent project starts when its notice ends
     for matter in queries.proposed(proposal.id):
-        if proposal.state == "merged":  # what it was merged into speaks for both
+        if proposal.state == "merged":  # follow the merge
             matter.proposal_id = proposal.merged_into_id
         elif proposal.state == "approved":
             built(matter, proposal, now)
@@ -141,7 +146,7 @@ def proposal_moved(proposal: Proposal, act: str, now: datetime) -> None:
 
 
 def _take_along(carried: Proposal, now: datetime) -> None:
-    """A matter that was opened again when the old cycle ended waits anew, unless it has been answered since."""
+    """Link unanswered service requests to their proposal's copy in the next cycle."""
     query = select(Matter).where(Matter.proposal_id == carried.carried_from_id).order_by(Matter.id)
     for matter in db.session.scalars(query).all():
         matter.proposal_id = carried.id
@@ -152,7 +157,7 @@ def _take_along(carried: Proposal, now: datetime) -> None:
 
 
 def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
-    """It is a project now: chosen by the residents or their council, or ordered as urgent."""
+    """Close a service request because its proposal became a project, and notify the reporters."""
     add_history_entry(matter, "build", CLOCK_ACTOR, now, proposal.code)
     apply_transition(matter, MACHINE, "build", by=CLOCK_ACTOR, at=now, proposal=proposal.id)
     urgent, by_council = proposal.state != "approved", _by_council(proposal)
@@ -171,8 +176,9 @@ def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
 
 
 def _go_on(matter: Matter, act: str, office: str, now: datetime) -> None:
+    """Resume handling of a service request under the role `office` after no project resulted."""
     add_history_entry(matter, act, CLOCK_ACTOR, now)
-    assign(matter, office, now)  # with its limit, which no open matter is without
+    assign(matter, office, now)  # also sets the deadline that every open request needs
     apply_transition(matter, MACHINE, act, by=CLOCK_ACTOR, at=now)
     journal.write_audit_entry(CLOCK_ACTOR, "matter.settle_proposal", matter.ref, now, office=matter.office)
     notifications.notify_about_request(queries.reporters(matter), notifications.RESUMED, matter, now)

@@ -1,4 +1,4 @@
-"""A matter that needs money: who has it says so, and a resident makes a proposal of it."""
+"""Views for service requests that need funding."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.web.preview import publish
 @bp.post("/matters/<code>/price")
 @allow("matter.price")
 def price(code: str) -> Any:
-    """Too dear for us."""
+    """Mark a service request as needing funding."""
     form = Reason(prefix="price-")
     return step(
         code, "price", form, lambda matter, at: actions.price(get_actor(), matter, form.text.data, at)
@@ -36,10 +36,11 @@ def price(code: str) -> Any:
 @bp.post("/matters/<code>/urgent")
 @allow("proposal.urge")
 def urgent(code: str) -> Any:
-    """It cannot wait for the vote."""
+    """Order an urgent project for a service request that cannot wait for the vote."""
     form = Urgent(prefix="urgent-")
 
     def do(matter: Matter, at: datetime) -> None:
+        """Order the urgent project from the form's values."""
         assert form.estimate.data is not None, "it is required"
         said = (form.why.data, form.wish.data, form.kind.data)
         urgent_actions.order(get_actor(), matter, *said, form.estimate.data, at)
@@ -50,7 +51,7 @@ def urgent(code: str) -> Any:
 @bp.post("/matters/<code>/propose")
 @allow("matter.propose")
 def propose(code: str) -> Any:
-    """One press: the draft, to go on with."""
+    """Create a draft proposal from a service request and redirect to its edit page."""
     return handle_form(
         None,
         lambda at: actions.propose(get_actor(), queries.matter(code), at),

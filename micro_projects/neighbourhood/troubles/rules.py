@@ -1,4 +1,4 @@
-"""Reporting a trouble of the neighbourhood, and handling it together: refusals and the six steps. Pure."""
+"""Pure rules for neighbourhood problems: errors, cluster thresholds and the six progress steps."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ STEPS = {
     "answer": N_("反馈"),
     "verify": N_("核查"),
 }
-"""The closed loop, as offices count it."""
+"""The six official handling steps."""
 _AT = {
     "reported": 1,
     "dispatched": 3,
@@ -28,14 +28,14 @@ _AT = {
     "solved": 5,
     "failed": 5,
 }
-"""The step that a state waits in; in any other all are done."""
+"""Completed steps by state; in other states all are complete."""
 
 SIGNAL_FROM, SIGNAL_WITHIN, SIGNAL_MOST = 5, timedelta(days=7), 200
-"""So many people with the same trouble in one community within so long raise a signal; so many go on together."""
+"""Reporters needed for a cluster (signal), the time window, and the maximum requests merged into one."""
 
 BENEFIT = "反映这件事的 %d 位居民和附近的人"  # zh only
 ME_TOO = "我也遇到了。"  # zh only
-"""What somebody says who joins a matter with one press."""
+"""The report text stored for a "me too" click."""
 
 NO_SPOT = Refusal(
     "matter_no_spot",
@@ -93,19 +93,19 @@ NOT_INVITED = Refusal(
 
 
 def title(duty: str, where: str) -> str:
-    """What a matter is called in letters and lists: never in the words of who reported it."""
+    """Return a service request's title from its duty and location, never from the reporter's text."""
     return f"{duty or '身边的事'}（{where}）"  # zh only
 
 
 class Spot(NamedTuple):
-    """Where it is: a position in millionths of a degree, else a grid's code, else the community is enough."""
+    """A location: a position in millionths of a degree, a grid code, or neither."""
 
     at: tuple[int, int] | None = None
     grid: str = ""
 
 
 class Turn(Protocol):
-    """What is needed of a turn to know whose part is missing."""
+    """The attributes of a history entry that `open_parts` needs."""
 
     @property
     def act(self) -> str: ...
@@ -114,7 +114,7 @@ class Turn(Protocol):
 
 
 def open_parts(turns: Iterable[Turn]) -> list[str]:
-    """Levels that were asked to help and have not said what they did, the first asked first."""
+    """Return the levels that were asked to assist and have not replied, in the order asked."""
     left: dict[str, None] = {}
     for turn in turns:
         if turn.act == "invite":
@@ -125,5 +125,5 @@ def open_parts(turns: Iterable[Turn]) -> list[str]:
 
 
 def step_at(state: str) -> int:
-    """How many of the six steps are done."""
+    """Return how many of the six handling steps are complete in `state`."""
     return _AT.get(state, len(STEPS))

@@ -1,4 +1,6 @@
-"""Early warning (监测预警): what several people report of one kind within days in one community becomes one matter."""
+"""Early warning (监测预警): similar reports in one community within days are merged into a cluster, the ``signal``
+kind.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +27,9 @@ from micro_projects.web.access import permit
 
 
 def watch(matter: Matter, now: datetime) -> Matter | None:
-    """Whether a report is one too many of its kind: then those not answered yet go on together, as a signal."""
+    """Create and return a cluster if enough people recently reported the same duty as `matter`; otherwise return
+    None.
+    """
     line = lists.line(matter.line_id)
     if line is None:
         return None
@@ -50,12 +54,12 @@ def watch(matter: Matter, now: datetime) -> Matter | None:
     dispatch(signal, first_free(line.level, queries.holders(place.path, None, now).by_office, reporters), now)
     for one in near:
         _bring(one, signal, now)
-    invite(signal, ABOVE[signal.office], CLOCK_ACTOR, now)  # with all its reporters, who cannot help
+    invite(signal, ABOVE[signal.office], CLOCK_ACTOR, now)  # after merging, so that all reporters are recused
     return signal
 
 
 def _alike(matter: Matter, now: datetime) -> Sequence[Matter]:
-    """Open matters of the same duty in the same community, reported or joined lately."""
+    """Return the community's unanswered requests for the same duty that were recently reported or joined."""
     since, neighbour = now - rules.SIGNAL_WITHIN, get_alias(Matter, "neighbour")
     joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.reported_at > since)
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
@@ -70,7 +74,7 @@ def _alike(matter: Matter, now: datetime) -> Sequence[Matter]:
 
 
 def _people(near: Sequence[Matter], now: datetime) -> int:
-    """How many reported these lately, in words or with one press."""
+    """Count the distinct people who recently reported or joined these service requests."""
     ids = [one.id for one in near]
     query = select(func.count(Matter.reporter_id.distinct())).where(
         Matter.id.in_(ids) | Matter.joined_id.in_(ids), Matter.reported_at > now - rules.SIGNAL_WITHIN
@@ -79,6 +83,7 @@ def _people(near: Sequence[Matter], now: datetime) -> int:
 
 
 def _bring(matter: Matter, signal: Matter, now: datetime) -> None:
+    """Merge a service request into the cluster `signal` and notify its reporters."""
     told = queries.reporters(matter)
     add_history_entry(matter, "join", CLOCK_ACTOR, now, signal.code)
     matter.joined_id = matter.signal_id = signal.id
@@ -91,26 +96,28 @@ def _bring(matter: Matter, signal: Matter, now: datetime) -> None:
 
 
 def _move_along(matter: Matter) -> None:
-    """Who joined it goes where it went, so that nobody has to follow a chain."""
+    """Repoint the requests merged into `matter` at its own merge target, so that no chain forms."""
     db.session.execute(update(Matter).where(Matter.joined_id == matter.id).values(joined_id=matter.joined_id))
 
 
 def select_left_behind() -> Select[int, datetime]:
-    """Matters that went into a signal without the neighbours who had joined them, and when."""
+    """Build a query for clustered requests that still have other requests merged into them, with when they were
+    clustered.
+    """
     neighbour = get_alias(Matter, "neighbour")
     behind = select(neighbour.id).where(neighbour.joined_id == Matter.id).exists()
     return select(Matter.id, Matter.state_since).where(Matter.signal_id > 0, behind)
 
 
 def gather(by: Actor, matter: Matter, now: datetime) -> None:
-    """Those neighbours are the signal's reporters too. The clock."""
+    """Move the requests merged into `matter` to its cluster. Called by the scheduler."""
     permit(by, "matter.gather", matter.place_id, matter.path)
     _move_along(matter)
     journal.write_audit_entry(by, "matter.gather", matter.ref, now)
 
 
 def in_charge(signal: Matter, now: datetime) -> list[str]:
-    """Who is on duty for it by name: whoever holds it, and the level that helps."""
+    """Return the names of the people responsible for a cluster: the assigned role and the level above."""
     found = queries.holders(signal.path, None, now)
     offices = (signal.office, ABOVE[signal.office])
     return [found.names[person] for office in offices for person in sorted(found.by_office.get(office, ()))]

@@ -1,4 +1,4 @@
-"""A trouble that cannot wait for the cycle and needs money: an urgent project out of the reserve kept for that."""
+"""Urgent projects for neighbourhood problems, funded from the urgent reserve."""
 
 from __future__ import annotations
 
@@ -30,7 +30,10 @@ from micro_projects.web.formatting import ZONE
 def order(
     by: Actor, matter: Matter, why: str, wish: str, kind: str, estimate: Money, now: datetime
 ) -> Proposal:
-    """The sub-district orders it; a worker of the community carries it, so that nobody gives themselves work."""
+    """Order an urgent project for a service request and return its proposal.
+
+    A community worker other than the actor is its author.
+    """
     permit(by, "proposal.urge", matter.place_id, matter.path)
     require(matter.about_id is None, rules.NOT_URGENT)
     add_history_entry(matter, "price", by, now, clean_public_text(why), office="officer")
@@ -55,7 +58,7 @@ def order(
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
-    """E8 let go: the project is born, its money out of the urgent reserve; not if the council has refused it."""
+    """Create the urgent project when its notice (E8) is released, or resume the requests if the council refused it."""
     if kind != "E8":
         return
     proposal = proposals.by_id(subject_id)
@@ -70,7 +73,7 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
 
 
 def _hand_over(by: Actor, matter: Matter, made: Proposal, now: datetime) -> None:
-    """The matter waits for what becomes of the project, as for any proposal."""
+    """Link the service request to the urgent proposal and suspend its deadline."""
     if matter.state == "dispatched":
         apply_transition(matter, MACHINE, "price", by=by, at=now, office=matter.office)
     add_history_entry(matter, "propose", by, now, made.code, office="officer")

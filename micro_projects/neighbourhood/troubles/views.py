@@ -1,4 +1,4 @@
-"""Reporting a trouble of the neighbourhood, and having the same one as a neighbour."""
+"""Views for reporting a neighbourhood problem and joining a neighbour's report."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/c/<place>/matters/new")
 @allow("matter.report")
 def trouble(place: str) -> Any:
-    """The form: a photo, three words, where."""
+    """Show the form for reporting a neighbourhood problem."""
     here, line = places.community(place), request.args.get("line", "")
     return _page(here, _form(here, formdata=None, duty=line, resident=request.args.get("resident")))
 
@@ -44,9 +44,9 @@ def trouble(place: str) -> Any:
 @bp.post("/c/<place>/matters/new")
 @allow("matter.report")
 def trouble_post(place: str) -> Any:
-    """Send it; without an account, not too often from one address."""
+    """Submit a neighbourhood problem. Anonymous reports are rate limited by IP address."""
     here, signed_in = places.community(place), get_actor_or_none() is not None
-    if "map" in request.args:  # a photo that was sent is kept for one address only
+    if "map" in request.args:  # a pending photo is tied to one URL
         return _marked(here)
     form = _form(here)
     extra, status = ([], 200) if signed_in else _counted(visiting.count_report)
@@ -58,26 +58,29 @@ def trouble_post(place: str) -> Any:
 @bp.post("/c/<place>/matters/where")
 @allow("matter.report")
 def where(place: str) -> Any:
-    """A press on the map: the same form, with the place marked."""
+    """Re-render the report form with the clicked map position marked."""
     return _marked(places.community(place))
 
 
 def _marked(here: Place) -> Any:
+    """Re-render the report form after a map click, preserving any uploaded photo."""
     form = _form(here)
     form.press(map_queries.in_force(here.id))
     unknown = get_actor_or_none() is None and request.files.get(form.photo.name)
     extra, status = _counted(visiting.count_photo) if unknown else ([], 200)
     if extra:
         return _page(here, form, extra), status
-    form.photo.validate(form)  # kept, so that nobody chooses it twice
+    form.photo.validate(form)  # stores the photo so it need not be chosen again
     return _page(here, form)
 
 
 def _send(here: Place, form: Trouble) -> Any:
+    """Validate the report form, create the service request and redirect to it."""
     by, stranger = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
     helping = form.resident.data if "resident" in form else None
 
     def report(at: datetime, known: Hit | None) -> Matter:
+        """Create the service request, for the assisted resident `known` if given."""
         return actions.report(
             by or VISITOR,
             here,
@@ -91,6 +94,7 @@ def _send(here: Place, form: Trouble) -> Any:
         )
 
     def sent(made: Matter) -> str:
+        """Remember a reporter without an account in the session and return the request's URL."""
         if stranger is not None and not helping:
             visiting.follow(made.reporter_id)
         return url_for("neighbourhood.matter", code=made.code, sent=1)
@@ -106,10 +110,12 @@ def _send(here: Place, form: Trouble) -> Any:
 
 
 def _counted(count: Callable[[str], None]) -> tuple[Sequence[str], int]:
+    """Apply the rate limiter `count` to the client's IP address; return error lines and an HTTP status."""
     return attempt(lambda: count(request.remote_addr or ""))
 
 
 def _form(here: Place, **kwargs: Any) -> Trouble:
+    """Build the problem report form for the current user, with the community's grids and duties."""
     who = get_actor_or_none()
     worker = may(who, "matter.help", here.id, here.path)
     return Trouble(
@@ -122,9 +128,10 @@ def _form(here: Place, **kwargs: Any) -> Trouble:
 
 
 def _page(here: Place, form: Trouble, extra: Any = ()) -> Any:
+    """Render the problem report form with its map, allowing geolocation and dropping an out-of-area position."""
     map_, spot = map_queries.in_force(here.id), form.spot().at
     if map_ and spot and not map_.map.extent.holds(*spot):
-        form.mark(None, None)  # these fields are hidden: nobody else can empty them
+        form.mark(None, None)  # the user cannot clear these hidden fields
         spot, extra = None, [*dict.fromkeys([*extra, *format_refusal_lines(Refused(NO_SPOT))])]
     answer = make_response(
         render_template(
@@ -146,13 +153,14 @@ def _page(here: Place, form: Trouble, extra: Any = ()) -> Any:
 @bp.post("/matters/<code>/also")
 @allow("matter.report")
 def also(code: str) -> Any:
-    """One press: I have the same trouble."""
+    """Add the current visitor as a reporter of an existing problem ("me too")."""
     by = get_actor_or_none()
 
     def sent(made: Matter) -> str:
+        """Remember an anonymous reporter in the session and return the URL of the merged request."""
         if by is None:
             visiting.follow(made.reporter_id)
-        goes_on = queries.by_id(made.joined_id or made.id)  # a signal, when this press raised one
+        goes_on = queries.by_id(made.joined_id or made.id)  # a cluster, if this report triggered one
         return url_for("neighbourhood.matter", code=goes_on.code, sent=1)
 
     return handle_form(

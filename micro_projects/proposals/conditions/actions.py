@@ -1,4 +1,4 @@
-"""What others put in writing before the ballot (P10): the owner's consent, the maintainer's word; or take back."""
+"""Actions that record or revoke a site owner's consent or a maintainer's commitment (P10)."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ LONGEST = 1000
 
 @dataclass(frozen=True, slots=True)
 class Promise:
-    """What a document says: who consents or maintains, on what conditions, signed when."""
+    """The details of a signed consent or maintenance commitment."""
 
     kind: str
     party: str
@@ -51,7 +51,9 @@ class Promise:
 
 
 def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime) -> WrittenPromise:
-    """Record a written consent or promise for the version in force; disclosed without its signatures."""
+    """Store and return a consent or commitment for the proposal's current version, and publish it without
+    signatures.
+    """
     permit(by, "proposal.condition", proposal.place_id, proposal.path)
     require(proposal.state in condition_rules.OPEN, condition_rules.CONDITIONS_FIXED)
     _require_whole(given, now)
@@ -83,7 +85,7 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
 
 
 def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason: str, now: datetime) -> None:
-    """Whoever consented or promised takes it back before the list is frozen: the condition is lacking again."""
+    """Revoke a consent or commitment before the ballot is frozen, publish the reason and notify the author."""
     permit(by, "proposal.withdraw_condition", proposal.place_id, proposal.path)
     require(proposal.state in condition_rules.OPEN, condition_rules.CONDITIONS_FIXED)
     require(row.withdrawn_at is None, condition_rules.WITHDRAWN)
@@ -105,6 +107,7 @@ def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason:
 
 
 def _require_whole(given: Promise, now: datetime) -> None:
+    """Raise `Refused` unless the consent or commitment has every detail that its kind requires."""
     require(given.kind in condition_rules.WRITTEN, condition_rules.NO_CONDITION)
     nobody = given.party == "none"
     allowed = given.party in condition_rules.PARTIES and not (nobody and given.kind == "maintainer")
@@ -126,7 +129,7 @@ def _require_whole(given: Promise, now: datetime) -> None:
 
 
 def _disclose(proposal: Proposal, row: WrittenPromise, sentence: Sentence, now: datetime, words: str) -> None:
-    """Its signatures and the document itself stay with the office: the log holds the document's digest."""
+    """Log a consent or commitment publicly, with the document's hash but not the document or signer."""
     file = files.by_ids([row.file_id]).get(row.file_id) if row.file_id is not None else None
     disclose_about(
         proposal,

@@ -1,4 +1,4 @@
-"""Forms of the ballot's conditions: shape only."""
+"""Forms for ballot conditions."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ from micro_projects.web.forms import (
 
 
 class AspectForm(Form):
-    """One aspect of a risk."""
+    """Subform for one aspect of a risk assessment."""
 
     class Meta(Form.Meta):
-        """A part of a form brings no token of its own."""
+        """Subform options: the parent form carries the CSRF token."""
 
         csrf = False
 
@@ -55,10 +55,10 @@ class AspectForm(Form):
     measure = StringField(_l("防范措施"), [Optional(), at_most(400), reject_personal_numbers])
 
     earlier: Aspect | None = None
-    """What the form began with: those words may be left standing."""
+    """The prefilled values, which may stay even if the aspect no longer applies."""
 
     def validate_likelihood(self, field: SelectField) -> None:
-        """A risk that was just described, with its weight or in full, applies; a remark on why not is none."""
+        """Reject "not applicable" when a risk was newly described with a severity or in all three text fields."""
         old = self.earlier
         standing = (old.affected, old.harm, old.measure) if old else ()
         new = [not adds_nothing(one.data, *standing) for one in (self.affected, self.harm, self.measure)]
@@ -67,7 +67,7 @@ class AspectForm(Form):
             raise StopValidation(_l("下面写了风险，请选发生的可能性；确实不涉及的，请清空下面写的话。"))
 
     def aspect(self, name: str) -> Aspect:
-        """What was filled in; what does not apply keeps no words."""
+        """Return the entered values as an `Aspect`, dropping the text if it does not apply."""
         likelihood = int(self.likelihood.data or 0)
         if not likelihood:
             return Aspect(name)
@@ -75,7 +75,7 @@ class AspectForm(Form):
         return Aspect(name, likelihood, int(self.severity.data or 0), *words)
 
     def fill(self, known: Aspect) -> None:
-        """Show what an earlier assessment said."""
+        """Prefill the subform from an earlier assessment's aspect."""
         self.likelihood.data, self.severity.data = str(known.likelihood), str(known.severity)
         words = map(or_blank, (known.affected, known.harm, known.measure))
         self.affected.data, self.harm.data, self.measure.data = words
@@ -85,7 +85,7 @@ _NAMES = {key: _l(name) for key, name in ASPECTS.items()}
 
 
 class RiskForm(Form):
-    """A risk assessment: every aspect is answered."""
+    """Form for a risk assessment covering all six aspects."""
 
     who = StringField(
         _l("由谁评估"), [required(), at_most(80)], description=_l("写单位或部门的名称，会公开。")
@@ -98,23 +98,23 @@ class RiskForm(Form):
     other = FormField(AspectForm, _NAMES["other"])
 
     def aspects(self) -> list[Aspect]:
-        """All six."""
+        """Return the entered values of all six risk aspects."""
         return [self[name].form.aspect(name) for name in ASPECTS]
 
     def began_with(self, known: list[Aspect]) -> None:
-        """The earlier assessment that the page was filled with."""
+        """Tell each subform which earlier values it was prefilled with, for validation."""
         for aspect in known:
             self[aspect.aspect].form.earlier = aspect
 
     def fill(self, who: str, known: list[Aspect]) -> None:
-        """Begin from an earlier assessment."""
+        """Prefill the form from an earlier assessment."""
         self.who.data = who
         for aspect in known:
             self[aspect.aspect].form.fill(aspect)
 
 
 class _DocumentForm(Form):
-    """What both kinds of written word have."""
+    """Fields shared by the consent and maintenance forms."""
 
     conditions = TextAreaField(
         _l("条件和说明"),
@@ -133,7 +133,7 @@ class _DocumentForm(Form):
 
 
 class ConsentForm(_DocumentForm):
-    """The owner's consent."""
+    """Form for recording the site owner's consent."""
 
     party = RadioField(
         _l("场地权利人或管理单位"),
@@ -147,7 +147,7 @@ class ConsentForm(_DocumentForm):
 
 
 class MaintainerForm(_DocumentForm):
-    """The maintainer's word."""
+    """Form for recording a maintenance commitment."""
 
     party = RadioField(
         _l("管养单位"),
@@ -159,7 +159,7 @@ class MaintainerForm(_DocumentForm):
     starts_on = DateField(_l("从哪天起管养"), [required(_l("请填写日期。"))])
 
     def validate_yearly_cost(self, field: Any) -> None:
-        """Nought is an amount, an empty field is none."""
+        """Require a yearly cost; zero is allowed."""
         if field.data is None:
             raise StopValidation(field.gettext("请填写金额；不需要费用的填 0。"))
 
@@ -168,7 +168,7 @@ PROMISES = {"consent": ConsentForm, "maintainer": MaintainerForm}
 
 
 class TakeBackForm(Form):
-    """Why a written word is taken back."""
+    """Form for the reason a consent or commitment is revoked."""
 
     reason = TextAreaField(
         _l("收回原因"), [required(), at_most(1000)], description=_l("照对方的书面说明写，会公开。")

@@ -1,6 +1,7 @@
-"""The conditions of the ballot (P10): risk assessed, and what others wrote: the owner's consent, the maintainer's word.
+"""Models for ballot conditions (P10): risk assessments, consents and maintenance commitments.
 
-The legality opinion is deliberation's. All are bound to one version; what stands is the newest of each kind.
+Legality opinions belong to the deliberation package. Each record is tied to one text version, and the newest of
+each kind counts.
 """
 
 from datetime import date, datetime
@@ -17,7 +18,7 @@ from micro_projects.proposals.conditions.rules import HIGH
 
 
 class RiskAssessment(Base):
-    """A public assessment of risk (风险评估). Its level is computed from its aspects, never kept."""
+    """A public risk assessment (风险评估). Its level is computed from its aspects, not stored."""
 
     __tablename__ = "risk_assessment"
     __table_args__ = (Index("ix_risk_assessment_proposal_id_version", "proposal_id", "version"),)
@@ -28,21 +29,24 @@ class RiskAssessment(Base):
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime]
     who: Mapped[str]
-    """Who assessed, as named in public: an office or a firm."""
+    """The public name of the assessing organisation."""
     confirms_id: Mapped[int | None] = mapped_column(ForeignKey("risk_assessment.id"))
-    """The earlier one found still true, after a hearing or for a new text."""
+    """The earlier assessment that this one confirms, after a hearing or for a new text."""
     hearing: Mapped[str]
-    """The code of the hearing it was made after, as the forums answer; empty when none."""
+    """The code of the hearing that preceded it; empty if none."""
 
 
 def _of_risk(text: Any, assessment_id: Any) -> ColumnElement[str]:
-    """Of any of the proposal's assessments: one that confirms another has its words, also where they are withheld."""
+    """Build the redacted form of a risk text column.
+
+    Redactions apply across the proposal's assessments, since confirmations copy text.
+    """
     of = telling.through(RiskAssessment.proposal_id, assessment_id)
     return telling.redact_column(text, "proposal", of, "risk.assessed", "said")
 
 
 class RiskAspect(Base):
-    """One aspect of it: who is affected, what may go wrong, how likely and bad, what is done about it."""
+    """One aspect of a risk assessment: who is affected, the harm, its likelihood and severity, and the mitigation."""
 
     __tablename__ = "risk_aspect"
     __table_args__ = (
@@ -68,7 +72,7 @@ class RiskAspect(Base):
 
 
 class WrittenPromise(Base):
-    """What somebody outside put in writing: the owner's consent, or that they maintain it and bear the yearly cost."""
+    """A site owner's written consent, or a maintainer's commitment with its yearly cost."""
 
     __tablename__ = "written_promise"
     __table_args__ = (
@@ -92,18 +96,18 @@ class WrittenPromise(Base):
     who: Mapped[str] = mapped_column()
     """The owner or the maintainer, as named in public."""
     site: Mapped[str]
-    """Which ground it is about; of a consent."""
+    """For a consent: the site concerned."""
     conditions: Mapped[str] = mapped_column()
-    """What they ask in return, in their words."""
+    """Conditions set by the signer."""
     yearly_cost: Mapped[Money | None]
-    """What keeping it up costs a year; of a maintainer."""
+    """For a maintainer: the yearly maintenance cost."""
     starts_on: Mapped[date | None]
-    """From when they maintain it."""
+    """When maintenance starts."""
     signed_by: Mapped[str]
-    """Whose signature it bears; not public."""
+    """The signer's name; not public."""
     signed_on: Mapped[date | None]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
-    """The signed document; not public. None only where no ground is concerned."""
+    """The signed document; not public. None only if no site is involved."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
     withdrawn_at: Mapped[datetime | None] = mapped_column()
@@ -170,13 +174,14 @@ _LAWFUL = (
 
 
 def _promised(kind: str) -> str:
+    """Return trigger SQL that is true if the newest promise of `kind` is unrevoked and covers the current version."""
     return (
         "EXISTS (SELECT 1 FROM written_promise w WHERE w.version = NEW.version AND w.withdrawn_at IS NULL "  # noqa: S608 # nosec B608 - ours
         f"AND w.id = (SELECT MAX(n.id) FROM written_promise n WHERE n.proposal_id = NEW.id AND n.kind = '{kind}'))"
     )
 
 
-# P10 and P14, held by the database too: nothing goes round the conditions.
+# Enforce the conditions of P10 and P14 in the database too.
 add_check_trigger(
     "proposal_conditions_met",
     "proposal",

@@ -1,4 +1,4 @@
-"""What an author takes along to whom the ground belongs, and the community to who will look after it."""
+"""Printable consent and maintenance commitment forms."""
 
 from __future__ import annotations
 
@@ -20,13 +20,14 @@ from micro_projects.web.pdf.documents import Document
 @bp.get("/proposals/<code>/conditions/<kind>.pdf")
 @allow("proposal.read")
 def promise_sheet(code: str, kind: str) -> Any:
-    """The sheet to be signed."""
+    """Download a blank consent or maintenance commitment form for a proposal as PDF."""
     if kind not in WRITTEN:
         abort(404)
     return documents.send_pdf(lambda: _sheet(code, kind), f"{code}-{kind}")
 
 
 def _sheet(code: str, kind: str) -> Document:
+    """Build the printable consent or maintenance commitment document for a submitted proposal."""
     sheet = page_queries.load_proposal_page(code)
     p = sheet.proposal
     require(p.number is not None, rules.NO_PROPOSAL)

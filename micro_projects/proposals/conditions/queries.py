@@ -1,4 +1,4 @@
-"""Reading the conditions of the ballot (P10): what stands, what is lacking and until when, who has an interest."""
+"""Queries for ballot conditions (P10), their deadline and conflicts of interest."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def load_conditions(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
-    """The four conditions of each proposal: one statement, whatever their number."""
+    """Return the status of the four ballot conditions of each proposal, by id, in one query."""
     rows = list(proposals)
     ids = [p.id for p in rows]
     known: dict[int, dict[str, Standing]] = defaultdict(dict)
@@ -39,6 +39,7 @@ def load_conditions(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
 
 @built_once
 def _rows_of(ids: Sequence[int]) -> Executable:
+    """Build the union query for the newest risk assessments, promises and legality opinions of these proposals."""
     legality = (
         [proposal_hooks.select_legality_opinions(ids)]
         if proposal_hooks.select_legality_opinions.is_implemented()
@@ -48,23 +49,28 @@ def _rows_of(ids: Sequence[int]) -> Executable:
 
 
 def unmet(proposal: Proposal) -> list[str]:
-    """Which conditions one proposal lacks."""
+    """Return the kinds of ballot condition that a proposal does not meet."""
     return condition_rules.unmet(load_conditions([proposal])[proposal.id])
 
 
 def risk_stands(proposal: Proposal) -> bool:
-    """Whether its text in force has its risk assessed, after a hearing where that was high (P14)."""
+    """Return whether the proposal's current text has a valid risk assessment, with a hearing if the risk is high
+    (P14).
+    """
     return all(line.met for line in load_conditions([proposal])[proposal.id] if line.kind == "risk")
 
 
 def freeze_by(cycle: Cycle) -> datetime | None:
-    """The earliest day on which a cycle's list may have to freeze; None before its first D2 (P10)."""
+    """Return the earliest time the cycle's ballot may be frozen, or None before its first D2 notice (P10)."""
     first = queries.first_notice(cycle.id, "D2")
     return freezes(cycle, first.posted_at if first else None)
 
 
 def freezes(cycle: Cycle, first_d2: datetime | None, calendar: int = 0) -> datetime | None:
-    """The same, when the first D2 is known, and perhaps the calendar's edition in force."""
+    """Compute the ballot freeze time from the first D2 notice, or None without one.
+
+    `calendar` is a calendar edition.
+    """
     if first_d2 is None:
         return None
     return add_working_days(first_d2, cycle.pack.freeze_days, places.edition(str(calendar)))
@@ -79,12 +85,12 @@ class Assessed(NamedTuple):
 
     @property
     def level(self) -> str:
-        """Its level."""
+        """The overall risk level: ``low``, ``medium`` or ``high``."""
         return condition_rules.level(self.aspects)
 
 
 def assessments(proposal_id: int) -> list[Assessed]:
-    """Every assessment of a proposal, newest first: two statements."""
+    """Return a proposal's risk assessments with redactions applied, newest first."""
     query = select(RiskAssessment, Person.public_name).join(Person, Person.id == RiskAssessment.by_id)
     query = query.where(RiskAssessment.proposal_id == proposal_id).order_by(RiskAssessment.id.desc())
     rows = db.session.execute(query).all()
@@ -99,32 +105,35 @@ def assessments(proposal_id: int) -> list[Assessed]:
 
 
 def as_written(assessment_id: int) -> Sequence[RiskAspect]:
-    """An assessment's rows, with the words that are withheld."""
+    """Return the aspect rows of an assessment, including their unredacted text."""
     return db.session.scalars(select(RiskAspect).where(RiskAspect.assessment_id == assessment_id)).all()
 
 
 def promises(proposal_id: int) -> Sequence[WrittenPromise]:
-    """Every written consent and promise of a proposal, newest first."""
+    """Return a proposal's consents and maintenance commitments, newest first."""
     query = select(WrittenPromise).where(WrittenPromise.proposal_id == proposal_id)
     return db.session.scalars(query.order_by(WrittenPromise.id.desc())).all()
 
 
 def promise(proposal_id: int, kind: str) -> WrittenPromise | None:
-    """The newest of a kind."""
+    """Return a proposal's newest consent or commitment of `kind`, or None."""
     return next((row for row in promises(proposal_id) if row.kind == kind), None)
 
 
 def maintainer(proposal_id: int) -> str:
-    """Who promised to keep up what is built, in the newest word that was not taken back."""
+    """Return the name in the newest unrevoked maintenance commitment, or an empty string."""
     rows = (r for r in promises(proposal_id) if r.kind == "maintainer" and r.withdrawn_at is None)
     return next((or_blank(row.who_told) for row in rows), "")
 
 
 def interested(proposal: Proposal, person_id: int) -> bool:
-    """Whether somebody is its author, entered it, or lives in an author's household: they judge nothing of it."""
+    """Return whether the person has a conflict of interest: they wrote or entered the proposal, or share an
+    author's household.
+    """
     return db.session.scalar(*_apart(proposal.id, person_id)) is None
 
 
 @built_once
 def _apart(proposal_id: int, person_id: int) -> Executable:
+    """Build a query that returns the proposal's id only if the person has no conflict of interest in it."""
     return select(Proposal.id).where(Proposal.id == proposal_id, page_queries.apart_from(person_id))

@@ -1,4 +1,4 @@
-"""Before the list of the ballot is fixed, an author hears again which signed papers are still lacking (P10)."""
+"""Scheduled job that reminds authors of missing signed documents before the ballot is frozen (P10)."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from micro_projects.web.i18n.messages import build_message
 
 JOB_NAME = "proposal.remind_conditions"
 DAYS_LEFT = (10, 3)
-"""Working days before the list may be fixed: time for an owners' committee to meet, and the last call."""
+"""Working days before the freeze at which reminders are sent."""
 REMIND = N_(
     "您的提案《%(title)s》%(why)s签字盖章的原件请在%(until)s前交到社区窗口，"
     "到时还缺，就赶不上这一轮投票。要签的表可以在这里打印。"
@@ -40,6 +40,7 @@ class _Waits(NamedTuple):
 
 
 def _waiting() -> list[_Waits]:
+    """Return the advanced proposals of open cycles that have a D2 notice."""
     first = select(func.min(Notice.posted_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D2")
     posted = first.correlate(Cycle).scalar_subquery()
     query = (
@@ -53,7 +54,10 @@ def _waiting() -> list[_Waits]:
 
 
 def soon(now: datetime) -> Iterator[Due]:
-    """Advanced proposals whose day comes near, once for each of `DAYS_LEFT`; of two that were missed, the later."""
+    """Yield a job item for each advanced proposal that reached a reminder day.
+
+    If both were missed, only the later one.
+    """
     waiting = _waiting()
     done = queries.done_keys(JOB_NAME) if waiting else set()
     working_days = calendar()
@@ -72,7 +76,7 @@ def soon(now: datetime) -> Iterator[Due]:
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Tell the author what is lacking of what others sign; nothing, when it is all there."""
+    """Notify the author of any signed documents that the proposal still lacks."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
     lacks = [kind for kind in conditions.unmet(proposal) if kind in WRITTEN]
     until = conditions.freeze_by(queries.cycle_of(proposal))

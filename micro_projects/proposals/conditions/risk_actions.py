@@ -1,4 +1,4 @@
-"""Risk before approval (风险评估前置): assessed in public, confirmed or revised after a hearing or for a new text."""
+"""Actions for assessing a proposal's risk and confirming an assessment (风险评估前置)."""
 
 from __future__ import annotations
 
@@ -38,7 +38,10 @@ HEARING = N_(
 def assess_risk(
     by: Actor, proposal: Proposal, who: str, aspects: Iterable[Aspect], now: datetime
 ) -> RiskAssessment:
-    """Assess the version in force, every aspect answered; the level follows from them. Disclosed at once."""
+    """Store, publish and return a risk assessment of the proposal's current version.
+
+    Raises `Refused` if an aspect is incomplete.
+    """
     permit(by, "proposal.assess_risk", proposal.place_id, proposal.path)
     _require_may(by, proposal)
     given = [_clean(a) for a in aspects]
@@ -60,7 +63,7 @@ def assess_risk(
 
 
 def confirm_risk(by: Actor, proposal: Proposal, now: datetime) -> RiskAssessment:
-    """The newest assessment is still true: for a new text, or after the hearing a high risk needs."""
+    """Confirm the newest risk assessment for an amended text or after a hearing, and return the new record."""
     permit(by, "proposal.assess_risk", proposal.place_id, proposal.path)
     _require_may(by, proposal)
     known = condition_queries.assessments(proposal.id)
@@ -88,10 +91,10 @@ def confirm_risk(by: Actor, proposal: Proposal, now: datetime) -> RiskAssessment
 
 
 def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
-    """The code of a hearing about a proposal whose feedback is disclosed; the forums' to say, never typed.
+    """Return the code of a completed hearing that counts for the proposal's risk assessment, or an empty string.
 
-    It was held on the text that was assessed, or a later one. An assessment that is confirmed for an amended text
-    takes its hearing along; one that is made `anew` of a text that was never heard has none.
+    The hearing must concern the assessed text or a later one. A confirmation inherits its hearing; a fresh
+    assessment (`anew`) of a text that had no hearing does not.
     """
     if not proposal_hooks.find_completed_hearing.is_implemented():
         return ""
@@ -106,11 +109,13 @@ def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
 
 
 def _require_may(by: Actor, proposal: Proposal) -> None:
+    """Raise `Refused` if the proposal's conditions are frozen or the actor has a conflict of interest."""
     require(proposal.state in condition_rules.OPEN, condition_rules.CONDITIONS_FIXED)
     require_no_interest(by, proposal)
 
 
 def _clean(given: Aspect) -> Aspect:
+    """Return the aspect with its text normalised and truncated, or dropped if it does not apply."""
     if not given.applies:
         return Aspect(given.aspect, given.likelihood, given.severity)
     words = (clean_paragraphs(text)[:LONGEST] for text in (given.affected, given.harm, given.measure))
@@ -120,6 +125,7 @@ def _clean(given: Aspect) -> Aspect:
 def _write(
     by: Actor, proposal: Proposal, who: str, aspects: list[Aspect], confirms: int | None, now: datetime
 ) -> RiskAssessment:
+    """Insert, publish and return a risk assessment. If it `confirms` another, that one's aspects are copied."""
     row = RiskAssessment(
         proposal_id=proposal.id,
         version=proposal.version,
@@ -150,6 +156,7 @@ def _write(
 
 
 def _disclose(proposal: Proposal, made: Assessed, now: datetime) -> None:
+    """Write the public log entry for a risk assessment."""
     row = made.assessment
     waits = made.level == "high" and not row.hearing
     disclose_about(
@@ -175,6 +182,7 @@ def _disclose(proposal: Proposal, made: Assessed, now: datetime) -> None:
 
 
 def _aspect_facts(a: Aspect) -> dict[str, object]:
+    """Return a risk aspect as public log facts."""
     return {
         "aspect": a.aspect,
         "likelihood": a.likelihood,

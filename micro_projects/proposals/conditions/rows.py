@@ -1,4 +1,4 @@
-"""One shape for all that a check list is made of: one statement asks for it, and for other packages' rows with it."""
+"""A common row shape for all ballot conditions, so that one UNION query loads them."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessmen
 from micro_projects.proposals.conditions.rules import HIGH, Standing, level_of
 
 NONE = -1
-"""Stands for no amount: nought is one."""
+"""Sentinel for "no amount", since zero is a valid amount."""
 
 
 class Row(NamedTuple):
-    """One row; what a kind does not have keeps its default."""
+    """One row of the conditions query; unused columns hold defaults."""
 
     proposal_id: int
     kind: str
@@ -48,18 +48,20 @@ _DEFAULTS: dict[str, Any] = {
 
 
 def columns(proposal_id: Any, kind: Any, **given: Any) -> list[ColumnElement[Any]]:
-    """The columns of a statement whose rows are to be put together with others."""
+    """Return the labelled columns for one branch of the conditions UNION, filling in defaults."""
     every = {"proposal_id": proposal_id, "kind": kind, **_DEFAULTS, **given}
     return [every[name].label(name) for name in Row._fields]
 
 
 def amount(column: Any) -> ColumnElement[int]:
-    """An amount of money as a number of fen; `NONE` when there is none."""
+    """Build a SQL expression for a money column in fen, with `NONE` in place of NULL."""
     return func.coalesce(cast(column, BigInteger), NONE)
 
 
 def risks(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
-    """The newest assessment of each, with its worst score and the worst its version was ever given."""
+    """Build a query for each proposal's newest risk assessment, with its top score and the top score its version
+    ever had.
+    """
     newest = select(func.max(RiskAssessment.id)).where(RiskAssessment.proposal_id.in_(ids))
     worst, other = get_alias(RiskAspect, "worst"), get_alias(RiskAssessment, "of that version")
     own = select(func.max(RiskAspect.likelihood * RiskAspect.severity)).where(
@@ -85,7 +87,7 @@ def risks(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def promises(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
-    """The newest of what others put in writing, of each kind."""
+    """Build a query for each proposal's newest consent and newest maintenance commitment."""
     newest = select(func.max(WrittenPromise.id)).where(WrittenPromise.proposal_id.in_(ids))
     return select(
         *columns(
@@ -101,7 +103,7 @@ def promises(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def standing(row: Row) -> Standing:
-    """What a row says of its condition."""
+    """Convert a row of the conditions query to a `Standing`."""
     assert row.at is not None
     risk = row.kind == "risk"
     return Standing(

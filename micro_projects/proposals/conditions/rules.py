@@ -1,4 +1,4 @@
-"""P10: what must stand before a proposal goes on the ballot, and how a risk's level follows from its parts. Pure."""
+"""Pure rules for ballot conditions (P10) and risk levels."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ CONDITIONS = {
     "consent": N_("场地权利人书面同意"),
     "maintainer": N_("管养单位承诺"),
 }
-"""What must be there, each for the version in force."""
+"""The required conditions; each must cover the current version."""
 
 ASPECTS = {
     "safety": N_("安全"),
@@ -26,7 +26,7 @@ ASPECTS = {
     "cost": N_("后续费用"),
     "other": N_("环境和其他"),
 }
-"""What is asked of every proposal; “does not apply” is an answer too."""
+"""The risk aspects assessed for every proposal; "not applicable" is a valid answer."""
 LIKELIHOODS = {1: N_("不太可能"), 2: N_("有可能"), 3: N_("很可能")}
 SEVERITIES = {1: N_("影响小"), 2: N_("影响中等"), 3: N_("影响大")}
 LEVELS = {"low": N_("低风险"), "medium": N_("中风险"), "high": N_("高风险")}
@@ -56,7 +56,7 @@ LACKS = {
     "consent": N_("还缺场地权利人的书面同意。"),
     "maintainer": N_("还没有单位承诺管养。"),
 }
-"""What an author reads of each that is lacking."""
+"""Messages telling the author which condition is missing."""
 
 PARTIES = {
     "committee": N_("业主委员会"),
@@ -65,10 +65,10 @@ PARTIES = {
     "other": N_("其他权利人"),
     "none": N_("不涉及场地"),
 }
-"""Who consents or maintains; the last only of a consent: a proposal that needs nobody's ground."""
+"""Who can consent or maintain. ``none`` is only for a consent, when no site is involved."""
 WRITTEN = ("consent", "maintainer")
 OPEN = ("deliberating", "deferred", "advanced")
-"""While a proposal is in one of these, its conditions may be recorded, confirmed and taken back."""
+"""Proposal states in which conditions can be recorded, confirmed and revoked."""
 
 NO_CONDITION = Refusal("no_condition", N_("没有这项条件。"), N_("请从提案页的“还差什么”里打开。"), 404)
 CONDITIONS_FIXED = Refusal(
@@ -136,7 +136,7 @@ class Aspect:
 
     @property
     def complete(self) -> bool:
-        """Whether it is answered: does not apply, or all of it is said."""
+        """Whether the aspect is either not applicable or fully scored and described."""
         if not self.applies:
             return self.likelihood == 0 and self.severity == 0
         scored = self.likelihood in LIKELIHOODS and self.severity in SEVERITIES
@@ -144,31 +144,31 @@ class Aspect:
 
     @property
     def score(self) -> int:
-        """How likely times how bad."""
+        """Likelihood times severity."""
         return self.likelihood * self.severity
 
 
 def level_of(score: int) -> str:
-    """The level of a score: never typed by anybody."""
+    """Return the risk level (``low``, ``medium`` or ``high``) for a score."""
     if score >= HIGH:
         return "high"
     return "medium" if score >= MEDIUM else "low"
 
 
 def level(aspects: Iterable[Aspect]) -> str:
-    """A proposal's risk is that of its worst aspect: small ones do not make up for a large one."""
+    """Return the overall risk level, which is that of the worst aspect."""
     return level_of(max((a.score for a in aspects), default=0))
 
 
 def incomplete(aspects: Iterable[Aspect]) -> str | None:
-    """The first aspect not answered; None: all are."""
+    """Return the key of the first missing or incomplete risk aspect, or None."""
     given = {a.aspect: a for a in aspects}
     return next((key for key in ASPECTS if key not in given or not given[key].complete), None)
 
 
 @dataclass(frozen=True, slots=True)
 class Standing:
-    """The newest of one condition: of which version, and whether it speaks for the proposal."""
+    """The newest record for one ballot condition, with its text version and whether it is favourable."""
 
     kind: str
     version: int
@@ -179,14 +179,14 @@ class Standing:
     hearing: str = ""
     """The hearing after which a high risk was confirmed."""
     needs_hearing: bool = False
-    """This version was ever found of high risk."""
+    """Whether this version was ever assessed as high risk."""
     withdrawn: bool = False
     yearly_cost: Money | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Line:
-    """One line of “what is still lacking”."""
+    """The status of one ballot condition."""
 
     kind: str
     state: str
@@ -194,7 +194,7 @@ class Line:
 
     @property
     def met(self) -> bool:
-        """Whether it stands."""
+        """Whether the condition is met."""
         return self.state == "met"
 
     @property
@@ -203,7 +203,7 @@ class Line:
         return "" if self.met else TODO["hearing" if self.state == "hearing" else self.kind]
 
     def facts(self) -> dict[str, object]:
-        """As D2 discloses it."""
+        """Return the condition's status as facts for the D2 notice."""
         there = self.standing
         cost = there.yearly_cost if there else None
         return {
@@ -216,7 +216,7 @@ class Line:
 
 
 def state(known: Standing | None, version: int) -> str:
-    """Where one condition stands for a version."""
+    """Return a condition's status (a key of `STATES`) for a text version, given its newest record."""
     if known is None:
         return "missing"
     if known.withdrawn:
@@ -229,10 +229,10 @@ def state(known: Standing | None, version: int) -> str:
 
 
 def lines(known: Mapping[str, Standing], version: int) -> list[Line]:
-    """All four, in order."""
+    """Return the status of all four ballot conditions for a text version."""
     return [Line(kind, state(known.get(kind), version), known.get(kind)) for kind in CONDITIONS]
 
 
 def unmet(listed: Iterable[Line]) -> list[str]:
-    """The kinds that are not met."""
+    """Return the kinds of the conditions that are not met."""
     return [line.kind for line in listed if not line.met]

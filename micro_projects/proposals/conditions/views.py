@@ -1,4 +1,4 @@
-"""The conditions of the ballot (P10): what a proposal still lacks, its risk in public, and the offices' forms."""
+"""Views for ballot conditions (P10): status pages, risk assessments and staff forms."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ SHOWN = {
 @bp.get("/c/<place>/<int:year>/conditions")
 @allow("proposal.read")
 def cycle_conditions(place: str, year: int) -> Any:
-    """What every proposal of a cycle that may still come on the ballot lacks, before its list is frozen."""
+    """Show the ballot conditions of every proposal in a cycle that can still reach the ballot."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     rows = queries.of_cycle(cycle.id, condition_rules.OPEN)
     return render_template(
@@ -64,7 +64,7 @@ def cycle_conditions(place: str, year: int) -> Any:
 @bp.get("/proposals/<code>/conditions")
 @allow("proposal.read")
 def conditions(code: str) -> Any:
-    """The four conditions of one proposal: where each stands, who must do what until when."""
+    """Show the status of a proposal's four ballot conditions and who must act by when."""
     actor, sheet = get_actor_or_none(), page_queries.load_proposal_page(code)
     p = sheet.proposal
     require(p.number is not None, rules.NO_PROPOSAL)
@@ -87,11 +87,12 @@ def conditions(code: str) -> Any:
 @bp.get("/proposals/<code>/risk")
 @allow("proposal.read")
 def risk(code: str) -> Any:
-    """The risk of a proposal in public: every assessment, the newest first."""
+    """Show a proposal's risk assessments, newest first."""
     return _risk_page(code)
 
 
 def _risk_page(code: str, extra: Any = ()) -> str:
+    """Render a proposal's risk page with any error lines."""
     actor = get_actor_or_none()
     sheet = page_queries.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
     p = sheet.proposal
@@ -116,7 +117,7 @@ def _risk_page(code: str, extra: Any = ()) -> str:
 @bp.get("/proposals/<code>/risk/assess")
 @allow("proposal.assess_risk")
 def assessing(code: str) -> Any:
-    """The form, beginning from the newest assessment where there is one."""
+    """Show the risk assessment form, prefilled from the newest assessment."""
     proposal = queries.by_code(code)
     require_no_interest(get_actor(), proposal)
     form, known = RiskForm(), condition_queries.assessments(proposal.id)
@@ -134,6 +135,7 @@ def assess(code: str) -> Any:
         form.began_with(known[0].aspects)
 
     def do(at: datetime) -> None:
+        """Save the assessment unless the proposal's text changed since the page was loaded."""
         require_unchanged(proposal.version)
         risk_actions.assess_risk(get_actor(), proposal, form.who.data, form.aspects(), at)
 
@@ -149,10 +151,11 @@ def assess(code: str) -> Any:
 @bp.post("/proposals/<code>/risk/confirm")
 @allow("proposal.assess_risk")
 def confirm_risk(code: str) -> Any:
-    """The newest assessment is still true."""
+    """Confirm that the newest risk assessment still applies."""
     proposal = queries.by_code(code)
 
     def do(at: datetime) -> None:
+        """Confirm the assessment unless the proposal's text changed since the page was loaded."""
         require_unchanged(proposal.version)
         risk_actions.confirm_risk(get_actor(), proposal, at)
 
@@ -166,13 +169,14 @@ def confirm_risk(code: str) -> Any:
 
 
 def _assess_page(code: str, form: Any, extra: Any = ()) -> str:
+    """Render the risk assessment form."""
     return _form_page("proposal.assess_risk", "proposals/conditions/assess_risk.html", code, form, extra)
 
 
 @bp.get("/proposals/<code>/conditions/<promise_kind>")
 @allow("proposal.condition")
 def promise(code: str, promise_kind: str) -> Any:
-    """The form of one written word."""
+    """Show the form for recording a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     return _promise_page(code, promise_kind, PROMISES[promise_kind]())
 
@@ -180,11 +184,12 @@ def promise(code: str, promise_kind: str) -> Any:
 @bp.post("/proposals/<code>/conditions/<promise_kind>")
 @allow("proposal.condition")
 def promise_post(code: str, promise_kind: str) -> Any:
-    """Record it."""
+    """Record a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form, proposal = PROMISES[promise_kind](), queries.by_code(code)
 
     def do(at: datetime) -> None:
+        """Record the promise unless the proposal's text changed since the page was loaded."""
         require_unchanged(proposal.version)
         condition_actions.record_promise(
             get_actor(), proposal, _promise(promise_kind, form, proposal, at), at
@@ -200,6 +205,7 @@ def promise_post(code: str, promise_kind: str) -> Any:
 
 
 def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
+    """Store the uploaded document privately and return the form's values as a `Promise`."""
     file_id = None
     if form.document.prepared is not None:
         with force_chinese():
@@ -232,13 +238,14 @@ def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
 
 
 def _promise_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
+    """Render the consent or maintenance commitment form."""
     return _form_page("proposal.condition", "proposals/conditions/promise.html", code, form, extra, kind)
 
 
 @bp.get("/proposals/<code>/conditions/<promise_kind>/withdraw")
 @allow("proposal.withdraw_condition")
 def taking_back(code: str, promise_kind: str) -> Any:
-    """The form to take one back."""
+    """Show the form for revoking a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     return _take_back_page(code, promise_kind, TakeBackForm())
 
@@ -246,11 +253,12 @@ def taking_back(code: str, promise_kind: str) -> Any:
 @bp.post("/proposals/<code>/conditions/<promise_kind>/withdraw")
 @allow("proposal.withdraw_condition")
 def take_back(code: str, promise_kind: str) -> Any:
-    """Take one back."""
+    """Revoke the newest consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form, proposal = TakeBackForm(), queries.by_code(code)
 
     def do(at: datetime) -> None:
+        """Revoke the newest promise of this kind, or raise `Refused` if there is none."""
         row = condition_queries.promise(proposal.id, promise_kind)
         require(row is not None, condition_rules.NO_CONDITION)
         assert row is not None
@@ -266,11 +274,13 @@ def take_back(code: str, promise_kind: str) -> Any:
 
 
 def _take_back_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
+    """Render the form for revoking a consent or commitment."""
     name = "proposal.withdraw_condition"
     return _form_page(name, "proposals/conditions/take_back.html", code, form, extra, kind)
 
 
 def _form_page(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str = "") -> str:
+    """Render a ballot condition form. Raises `Refused` unless the user has permission `act_name` for the proposal."""
     sheet = page_queries.load_proposal_page(code)
     p = sheet.proposal
     require(may(get_actor(), act_name, p.place_id, p.path), NOT_ALLOWED)

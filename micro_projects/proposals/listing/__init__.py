@@ -1,1 +1,4 @@
-"""A cycle's submitted proposals by number, and how many stand where."""
+"""Derived tables for listing and counting a cycle's proposals quickly.
+
+Triggers maintain them; start with `models.py`.
+"""

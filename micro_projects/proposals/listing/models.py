@@ -1,4 +1,4 @@
-"""What a list of proposals reads, however many a cycle has. The database derives it, whoever writes a proposal."""
+"""Trigger-maintained tables that make proposal lists and counts fast in large cycles."""
 
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
@@ -32,7 +32,7 @@ class ProposalCount(Base):
 
 
 SOME = ProposalCount.proposals > inline_literal(0)
-"""Of a `ProposalCount`, as its index says it."""
+"""The condition for a non-zero count, written to match the partial index."""
 
 _OWN = "FROM subject WHERE id = NEW.id AND cycle_id IS NOT NULL"
 _LEAVES = (

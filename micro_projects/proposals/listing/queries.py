@@ -1,4 +1,4 @@
-"""A cycle's counts as they are kept; list and counts as the proposals themselves give them."""
+"""Queries on the derived proposal list and count tables."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ from micro_projects.proposals.listing.models import SOME, ProposalCount, Proposa
 from micro_projects.proposals.proposal.models import Proposal
 
 STOPPED = exists().where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.stop")
-"""Of a `Proposal` in a query: an urgent order that an objection stopped, whatever its state is."""
+"""SQL condition that a `Proposal` is an urgent order stopped by an objection."""
 
 
 def select_counts(cycle_id: int) -> Select[str, int]:
-    """Each state that a cycle has submitted proposals in, and how many."""
+    """Build a query for (state, count) of a cycle's submitted proposals."""
     query = select(ProposalCount.in_state, ProposalCount.proposals)
     return query.where(ProposalCount.cycle_id == cycle_id, SOME)
 
 
 def counts_and_stopped(cycle_id: int) -> tuple[dict[str, int], dict[str, str]]:
-    """The counts by state; and by code the state of each urgent order that an objection stopped: one statement."""
+    """Return a cycle's proposal counts by state, and the states of its stopped urgent orders by code."""
     rows = db.session.execute(*_counts_and_stopped(cycle_id)).all()
     counts = {state: n for state, n, code in rows if code is None}
     return counts, {code: state for state, _, code in rows if code is not None}
@@ -33,6 +33,7 @@ def counts_and_stopped(cycle_id: int) -> tuple[dict[str, int], dict[str, str]]:
 
 @built_once
 def _counts_and_stopped(cycle_id: int) -> Executable:
+    """Build the union query for a cycle's counts by state and its stopped urgent orders."""
     stopped = (
         select(Proposal.state, literal(1), SubjectRow.code)
         .select_from(Notice)
@@ -45,12 +46,13 @@ def _counts_and_stopped(cycle_id: int) -> Executable:
 
 
 def names(ids: Sequence[int]) -> Sequence[tuple[int, str, str]]:
-    """Id, code and title of several, by number."""
+    """Return (id, code, title) of these proposals, ordered by number."""
     return db.session.execute(*_names(ids)).all()
 
 
 @built_once
 def _names(ids: Sequence[int]) -> Select[int, str, str]:
+    """Build the query for the id, code and title of these proposals."""
     query = select(Proposal.id, SubjectRow.code, Proposal.title).join(
         SubjectRow, SubjectRow.id == Proposal.id
     )
@@ -58,7 +60,7 @@ def _names(ids: Sequence[int]) -> Select[int, str, str]:
 
 
 def derived() -> dict[type[Base], Select[*tuple[Any, ...]]]:
-    """The rows that each table has to hold."""
+    """Return, for each derived table, a query that computes the rows it should contain."""
     submitted = select(SubjectRow.cycle_id).join(Proposal, Proposal.id == SubjectRow.id)
     submitted = submitted.where(Proposal.number.is_not(None), SubjectRow.cycle_id.is_not(None))
     by_state = submitted.group_by(SubjectRow.cycle_id, Proposal.state)

@@ -1,1 +1,4 @@
-"""Pictures of what troubles somebody, beside a proposal's text."""
+"""Photos attached to proposals.
+
+Owns adding, removing and publishing them. Start with `actions.py`.
+"""

@@ -1,4 +1,4 @@
-"""Putting a picture beside a proposal, and taking it away."""
+"""Actions for adding and removing a proposal's photos."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from micro_projects.web.access import permit
 
 
 def add_photo(by: Actor, proposal: Proposal, photo: Prepared, alt: str, now: datetime) -> ProposalPhoto:
-    """One more; a draft's is the author's alone until it is submitted."""
+    """Attach a photo to the actor's proposal and return its row. A draft's photos stay private until submission."""
     permit(by, "proposal.add_photo", proposal.place_id, proposal.path)
     require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)
@@ -34,7 +34,7 @@ def add_photo(by: Actor, proposal: Proposal, photo: Prepared, alt: str, now: dat
 
 
 def remove_photo(by: Actor, proposal: Proposal, photo_id: int, now: datetime) -> None:
-    """It is shown no more."""
+    """Mark one of the proposal's photos as removed."""
     permit(by, "proposal.remove_photo", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)
@@ -47,18 +47,21 @@ def remove_photo(by: Actor, proposal: Proposal, photo_id: int, now: datetime) ->
 
 
 def publish_photos(proposal: Proposal) -> None:
-    """With the text that is submitted; the caller's act says so."""
+    """Make a proposal's photos public, as part of the caller's submission transaction."""
     for _number, file in queries.of(proposal.id):
         db.session.get_one(File, file.id).public = True
 
 
 def copies(by: Actor, proposal: Proposal) -> list[tuple[Prepared, str]]:
-    """Its pictures and what they show, for the proposal that carries it on. Slow: before the act."""
+    """Return (prepared copy, alt text) of a proposal's photos for carrying it over.
+
+    Slow: call before taking the write lock.
+    """
     permit(by, "proposal.carry", proposal.place_id, proposal.path)
     require_author(by, proposal)
     made = []
     for _number, file in queries.of(proposal.id):
-        with suppress(FileNotFoundError):  # a lost picture holds no proposal back
+        with suppress(FileNotFoundError):  # a missing file must not block the proposal
             if not file.is_withheld:
                 made.append((prepare_copy(file), file.alt))
     return made

@@ -1,4 +1,4 @@
-"""A picture and what it shows."""
+"""Form for uploading a proposal photo."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from micro_projects.web.forms import Form, at_most, reject_personal_numbers
 
 
 class ProposalPhotoForm(Form):
-    """One picture; who leaves its words out has those of the title."""
+    """Form for one photo. An empty description defaults to the proposal's title."""
 
     photo = PhotoField(_l("照片"), description=_l("会公开，请不要拍到人脸和门牌号。"))
     shows = StringField(

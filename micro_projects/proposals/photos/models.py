@@ -1,4 +1,4 @@
-"""Which pictures stand beside a proposal."""
+"""Model linking photos to proposals."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class ProposalPhoto(Base):
-    """One picture, in the order they were put there."""
+    """A photo of a proposal; ordered by id."""
 
     __tablename__ = "proposal_photo"
     __table_args__ = (Index("ix_proposal_photo_proposal_id_id", "proposal_id", "id"),)

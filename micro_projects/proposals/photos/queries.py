@@ -1,4 +1,4 @@
-"""The pictures beside proposals."""
+"""Queries for proposal photos."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def of(proposal_id: int) -> Sequence[tuple[int, File]]:
-    """One proposal's, with the number by which each is taken away."""
+    """Return (photo id, file) for a proposal's current photos, in upload order."""
     query = (
         select(ProposalPhoto.id, File)
         .join(File, File.id == ProposalPhoto.file_id)
@@ -26,13 +26,15 @@ def of(proposal_id: int) -> Sequence[tuple[int, File]]:
 
 
 def is_authors(by: Actor, file: File) -> bool | None:
-    """Whether a picture stands beside a proposal of theirs; None of any other file (call ``owns_file``)."""
+    """Return whether the actor wrote the proposal that this photo belongs to; None if the file is not a proposal
+    photo.
+    """
     beside = (ProposalPhoto.proposal_id == Proposal.id, ProposalPhoto.file_id == file.id)
     return db.session.scalar(select(Proposal.author_id == by.person_id).where(*beside))
 
 
 def only_for() -> ScalarSelect[int]:
-    """A picture that was taken away is the author's alone (call ``file_only_for``)."""
+    """Build a subquery for the only person who may open a `File`: the author, if it is a removed proposal photo."""
     query = select(Proposal.author_id).join(ProposalPhoto, ProposalPhoto.proposal_id == Proposal.id)
     return query.where(
         ProposalPhoto.file_id == File.id, ProposalPhoto.removed_at.is_not(None)
@@ -42,7 +44,7 @@ def only_for() -> ScalarSelect[int]:
 def first(
     proposal_id: ColumnElement[int] | InstrumentedAttribute[int] | InstrumentedAttribute[int | None],
 ) -> ScalarSelect[str]:
-    """Within a statement about many: the token of each one's first picture, or nothing."""
+    """Build a subquery for the file token of a proposal's first photo, or NULL."""
     return (
         select(File.token)
         .join(ProposalPhoto, ProposalPhoto.file_id == File.id)

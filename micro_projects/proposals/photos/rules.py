@@ -1,4 +1,4 @@
-"""How many pictures, and until when. They are no part of the text: no hash changes with them."""
+"""Limits on proposal photos. Photos are not part of the text and do not affect its hash."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 MOST = 6
 STATES = ("draft", "submitted", "seconded", "screened_in", "deliberating", "advanced", "deferred")
-"""Until the ballot is frozen: what residents vote on does not change any more."""
+"""States in which photos can change: until the ballot is frozen."""
 TOO_MANY = Refusal("too_many_photos", N_("最多上传 %(most)d 张照片。"), N_("请先删除一张，再上传新的。"), 422)
 TOO_LATE = Refusal(
     "photo_too_late",

@@ -1,4 +1,4 @@
-"""The pictures beside a proposal, put there and taken away one by one."""
+"""Views for adding and removing proposal photos."""
 
 from __future__ import annotations
 
@@ -27,17 +27,18 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/proposals/<code>/photos")
 @allow("proposal.add_photo")
 def photos(code: str) -> Any:
-    """What is there, and room for more."""
+    """Show the author a proposal's photos and the upload form."""
     return _page(ProposalPhotoForm(formdata=None), code)
 
 
 @bp.post("/proposals/<code>/photos")
 @allow("proposal.add_photo")
 def add_photo(code: str) -> Any:
-    """Put one there."""
+    """Upload a photo to a proposal."""
     form = ProposalPhotoForm()
 
     def do(at: datetime) -> None:
+        """Attach the uploaded photo, using the title as its default description."""
         proposal, taken = queries.by_code(code), require_found(form.photo.prepared, file_rules.EMPTY)
         photo_actions.add_photo(get_actor(), proposal, taken, form.shows.data or proposal.title, at)
 
@@ -53,7 +54,7 @@ def add_photo(code: str) -> Any:
 @bp.post("/proposals/<code>/photos/<int:number>/remove")
 @allow("proposal.remove_photo")
 def remove_photo(code: str, number: int) -> Any:
-    """Take one away."""
+    """Remove a photo from a proposal."""
     forget_submissions()
     return handle_form(
         None,
@@ -64,6 +65,7 @@ def remove_photo(code: str, number: int) -> Any:
 
 
 def _page(form: ProposalPhotoForm, code: str, refused: Refused | None = None) -> str:
+    """Render the photo page. Raises `Refused` unless the user may still change the proposal's photos."""
     sheet = page_queries.load_proposal_page(code)
     require_author(get_actor(), sheet.proposal)
     require(sheet.proposal.state in photo_rules.STATES, photo_rules.TOO_LATE)

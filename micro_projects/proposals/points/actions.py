@@ -1,4 +1,4 @@
-"""Saying where a proposal lies on the map. No part of its text, so no version is written and no hash changes."""
+"""Actions that set a proposal's map position. It is not part of the text, so no version or hash changes."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from micro_projects.web.access import permit
 
 
 def set_point(by: Actor, proposal: Proposal, where: Where, now: datetime) -> ProposalPoint:
-    """The newest answer to where it lies: a point, a grid alone, or off the map again."""
+    """Store and return a proposal's new map position: a point, only a grid, or none."""
     permit(by, "proposal.set_point", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     late = point_rules.in_time(proposal.state, author=not is_worker(by, proposal.path))
@@ -56,7 +56,7 @@ def set_point(by: Actor, proposal: Proposal, where: Where, now: datetime) -> Pro
 
 
 def carry_point(by: Actor, old: Proposal, proposal: Proposal, now: datetime) -> None:
-    """What is carried on lies where it lay, as far as the map in force has that place."""
+    """Copy the map position of `old` to the proposal carried over from it, if the current map covers it."""
     known = queries.newest(old.id)
     if known is None:
         return

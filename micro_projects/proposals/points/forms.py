@@ -1,4 +1,4 @@
-"""The form of a proposal's place on the map: shape only."""
+"""Form for a proposal's map position."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from micro_projects.web.converters import within_reach
 from micro_projects.web.forms import Form
 
 SIZES = (288, 640)
-"""How wide the picture to press on is drawn, in pixels: a browser tells where it was pressed in pixels of the page."""
+"""Allowed display widths of the clickable map, in pixels; needed to interpret click coordinates."""
 
 
 class PointForm(Form):
-    """What a press on the picture sends (`x`, `y`, and how wide the picture was), or a grid, or that there is none."""
+    """Form that receives a map click (`x`, `y`, `width`), a grid choice or a removal."""
 
     x = IntegerField(validators=[Optional()], filters=[within_reach])
     y = IntegerField(validators=[Optional()], filters=[within_reach])
@@ -27,12 +27,12 @@ class PointForm(Form):
     off = SubmitField(_l("从地图上移除"))
 
     def shown_size(self) -> int:
-        """How wide the picture is to be drawn: as asked, else small enough for every phone."""
+        """Return the requested map width if allowed, otherwise the smallest."""
         asked = self.width.data or request.args.get("width", type=int)
         return asked if asked in SIZES else SIZES[0]
 
     def says_something(self) -> bool:
-        """Whether anything was pressed or chosen; else the grids ask for it."""
+        """Return whether a click, grid or removal was submitted; if not, add a form error."""
         pressed = self.x.data is not None and self.y.data is not None
         if self.off.data or pressed or self.grid.data:
             return True
@@ -40,7 +40,7 @@ class PointForm(Form):
         return False
 
     def where(self, to: Projection) -> Where:
-        """What was said. Pixels are read by the width the picture was drawn with."""
+        """Return the submitted location, converting a click from pixels to coordinates."""
         if self.off.data:
             return Where()
         if self.x.data is not None and self.y.data is not None:

@@ -1,6 +1,7 @@
-"""Where a proposal lies on its community's map (地图上的位置): only so that it is found.
+"""Model for a proposal's map position (地图上的位置).
 
-It is no part of the proposal: neither of its text, nor of the hash that is disclosed, voted on and approved.
+The position only helps people find a proposal. It is not part of the hashed text that is published, voted on and
+approved.
 """
 
 from datetime import datetime
@@ -14,7 +15,10 @@ from micro_projects.proposals.points.rules import STATES
 
 
 class ProposalPoint(Base):
-    """One answer to where it lies; the newest counts. With neither point nor grid: it is taken off the map."""
+    """A map position of a proposal; the newest counts.
+
+    With neither point nor grid, it removes the proposal from the map.
+    """
 
     __tablename__ = "proposal_point"
     __table_args__ = (
@@ -25,7 +29,7 @@ class ProposalPoint(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))
     map_id: Mapped[int] = mapped_column(ForeignKey("place_map.id"))
-    """The edition it was shown on."""
+    """The map edition it was set on."""
     lon: Mapped[int | None]
     """WGS-84, in millionths of a degree; none when only the grid is named."""
     lat: Mapped[int | None]

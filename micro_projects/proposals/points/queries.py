@@ -1,4 +1,4 @@
-"""Where proposals lie on the map: each a fixed number of statements."""
+"""Queries for proposals' map positions."""
 
 from __future__ import annotations
 
@@ -16,8 +16,10 @@ from micro_projects.proposals.points.models import ProposalPoint
 
 
 class Point(NamedTuple):
-    """Where a proposal lies. `map_id`: the map of its community that is in force now · `lon`, `lat`: none when only
-    the grid is known · `grid`: a code, or empty."""
+    """A proposal's position on its community's current map.
+
+    `lon` and `lat` are None if only the grid is known; `grid` may be empty.
+    """
 
     code: str
     map_id: int
@@ -27,16 +29,17 @@ class Point(NamedTuple):
 
 
 def newest(proposal_id: int) -> Point | None:
-    """Where one proposal lies, if anybody said so and nobody took it off again."""
+    """Return a proposal's current map position, or None."""
     return next(iter(_points(*_of_one(proposal_id)).values()), None)
 
 
 def of(codes: Sequence[str]) -> dict[str, Point]:
-    """The same for several, by code. One statement."""
+    """Return the current map positions of several proposals by code, omitting those without one."""
     return _points(*_of_several(codes)) if codes else {}
 
 
 def _points(query: Located, given: dict[str, Any]) -> dict[str, Point]:
+    """Run a position query and return the points by proposal code, omitting removed ones."""
     rows = db.session.execute(query, given)
     points = [
         _as_drawn_now(Point(code, id_, lon, lat, grid or ""), set_on)
@@ -48,7 +51,7 @@ def _points(query: Located, given: dict[str, Any]) -> dict[str, Point]:
 
 
 def _as_drawn_now(point: Point, set_on: int) -> Point:
-    """In the grid that a newer map draws around it; a point beyond that map keeps the grid it had."""
+    """Return the point with its grid recomputed if the map has changed since edition `set_on`."""
     if set_on == point.map_id or point.lon is None or point.lat is None:
         return point
     map_, at = map_queries.edition(point.map_id).map, (point.lon, point.lat)
@@ -60,15 +63,18 @@ Located = Select[*tuple[Any, ...]]
 
 @built_once
 def _of_one(proposal_id: int) -> Located:
+    """Build the position query for one proposal."""
     return _located().where(SubjectRow.id == proposal_id)
 
 
 @built_once
 def _of_several(codes: Sequence[str]) -> Located:
+    """Build the position query for the proposals with these codes."""
     return _located().where(SubjectRow.code.in_(codes))
 
 
 def _located() -> Located:
+    """Build the base query for each proposal's newest position and its community's current map."""
     last = (
         select(func.max(ProposalPoint.id))
         .where(ProposalPoint.proposal_id == SubjectRow.id)

@@ -1,4 +1,4 @@
-"""Who may say where a proposal lies on the map, until when, and what is a place on it. Pure."""
+"""Pure rules on who may set a proposal's map position, and until when."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 BY_AUTHOR = ("draft", "submitted")
 STATES = (*BY_AUTHOR, "seconded", "screened_in", "deliberating", "advanced", "deferred")
-"""In which it may be set: by a worker until the ballot is frozen, by the author only before it is looked at."""
+"""States in which a worker can set the position; the author can only in `BY_AUTHOR`."""
 
 NO_MAP = Refusal(
     "no_map", N_("本社区还没有地图。"), N_("提案里的“地点”照样有效；地图由社区工作人员上传。"), 404
@@ -33,14 +33,14 @@ NO_GRID = Refusal("point_no_grid", N_("本社区没有这个网格。"), N_("请
 
 
 class Where(NamedTuple):
-    """What was said: a position in millionths of a degree, else a grid's code, else nothing: off the map."""
+    """A requested location: a position in millionths of a degree, a grid code, or neither (off the map)."""
 
     at: tuple[int, int] | None = None
     grid: str = ""
 
 
 def in_time(state: str, author: bool) -> Refusal | None:
-    """Why somebody may not set it now: `author` unless a worker does."""
+    """Return the reason the position cannot be set in `state`, or None if it can. `author` is false for a worker."""
     if state not in STATES:
         return TOO_LATE
     return AUTHOR_TOO_LATE if author and state not in BY_AUTHOR else None

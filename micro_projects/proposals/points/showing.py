@@ -1,4 +1,4 @@
-"""Several proposals on one map: numbered dots, and the same as a list, grid after grid."""
+"""Display data for proposals on a map: numbered markers and a list grouped by grid."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.proposals.points.queries import Point
 
 
 class Row(NamedTuple):
-    """A proposal as the page lists it, under the number the page gives it."""
+    """A proposal with its display number on the page."""
 
     number: int
     code: str
@@ -23,7 +23,10 @@ class Row(NamedTuple):
 
 
 class Located(NamedTuple):
-    """What `located` in _parts/place_map.html shows. `parts`: a grid's name and its rows; last, what is nowhere."""
+    """Data for the `located` macro in _parts/place_map.html.
+
+    `parts` are (grid name, rows), with unplaced rows last.
+    """
 
     map: Edition
     dots: list[Dot]
@@ -31,7 +34,7 @@ class Located(NamedTuple):
 
 
 def located(rows: Sequence[Row], points: Mapping[str, Point]) -> Located | None:
-    """The rows on the map in force; none when nothing of them is on it. No statement once the map was read."""
+    """Return map markers and per-grid lists for the rows, or None if none has a position."""
     known = [(row, points[row.code]) for row in rows if row.code in points]
     if not known:
         return None
@@ -49,7 +52,7 @@ def located(rows: Sequence[Row], points: Mapping[str, Point]) -> Located | None:
 
 
 def grid_names(points: Mapping[str, Point]) -> dict[str, str]:
-    """Code → the name of its grid, for those whose grid is known."""
+    """Return the grid name by proposal code, for those with a known grid."""
     return {
         code: map_queries.edition(point.map_id).name(point.grid)
         for code, point in points.items()

@@ -1,4 +1,4 @@
-"""A proposal's place on the map: pressed on a picture (no script needed), or its grid chosen from a list."""
+"""Views for setting a proposal's map position by click or grid choice, without JavaScript."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ from micro_projects.web.form_handling import handle_form
 @bp.get("/proposals/<code>/point")
 @allow("proposal.set_point")
 def point(code: str) -> Any:
-    """The map to press on, and the grids to choose from."""
+    """Show the clickable map and grid list for a proposal."""
     return _page(PointForm(), code)
 
 
 @bp.post("/proposals/<code>/point")
 @allow("proposal.set_point")
 def set_point(code: str) -> Any:
-    """Take down where it lies."""
+    """Save a proposal's map position."""
     form, sheet = PointForm(), page_queries.load_proposal_page(code)
     map_ = _map(sheet.proposal)
     form.grid.choices = _choices(map_)
@@ -51,6 +51,7 @@ def set_point(code: str) -> Any:
 
 
 def _page(form: PointForm, code: str, extra: Any = ()) -> str:
+    """Render the map position form. Raises `Refused` unless the user may set the position now."""
     sheet = page_queries.load_proposal_page(code)
     p, by = sheet.proposal, get_actor()
     require_author(by, p)
@@ -79,15 +80,17 @@ def _page(form: PointForm, code: str, extra: Any = ()) -> str:
 
 
 def spot(map_: Edition, point_: Point | None) -> tuple[int, int] | None:
-    """Where a point is in the drawing."""
+    """Return a point's coordinates in the map drawing, or None if it has no exact position."""
     if point_ is None or point_.lon is None or point_.lat is None:
         return None
     return map_.drawing.to.place(point_.lon, point_.lat)
 
 
 def _map(proposal: Proposal) -> Edition:
+    """Return the current map of the proposal's community. Raises `Refused` (404) if there is none."""
     return require_found(map_queries.in_force(proposal.place_id), point_rules.NO_MAP)
 
 
 def _choices(map_: Edition) -> list[SelectChoice]:
+    """Return the map's grids as form choices."""
     return [SelectChoice(code, grid.said()) for code, grid in map_.grids.items()]

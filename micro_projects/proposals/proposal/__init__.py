@@ -1,1 +1,4 @@
-"""The proposal itself: its tables, steps, rules and text."""
+"""The core of proposals: models, state machine, text versions and author actions.
+
+Start with `machine.py`, then `actions.py`.
+"""

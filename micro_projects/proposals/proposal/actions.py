@@ -1,4 +1,4 @@
-"""P1–P3: drafting, submitting, seconding, withdrawing, carrying over. The later steps have files of their own."""
+"""Actions for drafting, submitting, seconding, withdrawing and carrying over proposals (P1–P3)."""
 
 from __future__ import annotations
 
@@ -51,7 +51,9 @@ def draft(
     organisation: str = "",
     survey_answers: int | None = None,
 ) -> Proposal:
-    """Begin a draft (P1): a resident's own, or entered by a worker for the resident of `entry`."""
+    """Create and return a draft proposal for the actor, or for the resident of `entry` when a worker enters it
+    (P1).
+    """
     permit(by, "proposal.draft", cycle.place_id, cycle.path)
     require(cycle.state == "open", rules.CYCLE_CLOSED)
     author = _author(by, cycle, entry)
@@ -73,7 +75,7 @@ def edit(
     organisation: str = "",
     survey_answers: int | None = None,
 ) -> None:
-    """Save a draft's words (P1); what was similar must be looked at again."""
+    """Save a draft's text (P1). If it changed, similar proposals must be shown again before submitting."""
     permit(by, "proposal.edit", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state == "draft", WRONG_STATE)
@@ -89,7 +91,7 @@ def edit(
 
 
 def show_similar(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """The author asks to see similar proposals: noted, because submitting needs it (P2)."""
+    """Record that the author was shown similar proposals, which submitting requires (P2)."""
     permit(by, "proposal.show_similar", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state == "draft", WRONG_STATE)
@@ -98,7 +100,7 @@ def show_similar(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def submit(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """Submit a draft (P2): it gets its number, and version 1 is frozen."""
+    """Validate and submit a draft, assigning its number and freezing version 1 (P2)."""
     permit(by, "proposal.submit", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     cycle = queries.cycle_of(proposal)
@@ -125,7 +127,7 @@ def submit(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | None = None) -> None:
-    """Second a proposal (P3), or enter it for the resident of `entry`; the last one needed admits it to screening."""
+    """Second a proposal for the actor or the resident of `entry` (P3). With enough seconds it moves to screening."""
     permit(by, "proposal.second", proposal.place_id, proposal.path)
     cycle = queries.cycle_of(proposal)
     MACHINE.target(proposal.state, "second")
@@ -151,7 +153,7 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
 
 
 def fail_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """Too few seconds when the time is over (P3): the clock."""
+    """End a proposal that has too few seconds at the deadline (P3). Called by the scheduler."""
     permit(by, "proposal.fail_seconding", proposal.place_id, proposal.path)
     cycle = queries.cycle_of(proposal)
     until = queries.seconding_until(cycle)
@@ -161,7 +163,7 @@ def fail_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """The author takes the proposal back, until it is on the ballot; public once it was submitted."""
+    """Withdraw a proposal before it is on the ballot. Logged publicly unless it is a draft."""
     permit(by, "proposal.withdraw", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     was_draft = proposal.state == "draft"
@@ -177,7 +179,7 @@ def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """A draft when its window closed, or a proposal that never reached the ballot when its cycle ends (C3)."""
+    """Lapse an expired draft, or a proposal that had not reached the ballot when its cycle ended (C3)."""
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
     told = notifications.UNSENT if proposal.state == "draft" else notifications.LAPSED
     if queries.may_yet_be_carried(proposal, now):
@@ -189,7 +191,7 @@ def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
 def carry(
     by: Actor, old: Proposal, cycle: Cycle, now: datetime, *, photos: Sequence[tuple[Prepared, str]] = ()
 ) -> Proposal:
-    """Bring a deferred proposal into the next cycle of its community, with its text, seconds, place and `photos`."""
+    """Copy a deferred proposal into the next cycle with its text, seconds, position and `photos`; return the copy."""
     permit(by, "proposal.carry", old.place_id, old.path)
     behalf = require_author(by, old)
     require(queries.was_deferred(old), rules.NOT_DEFERRED)
@@ -224,7 +226,10 @@ def carry(
 
 
 def sound(proposal: Proposal, words: Text) -> Text:
-    """The text of a next version as it is kept; refused when a field or its new kind's survey lacks, or too dear."""
+    """Return the normalised text for a new version.
+
+    Raises `Refused` if it is incomplete, over the cost cap or lacks a required survey.
+    """
     words = words.clean()
     require(rules.complete(words, KINDS), rules.FIELDS_MISSING)
     cap = queries.cycle_of(proposal).pack.cap(words.kind)
@@ -235,12 +240,15 @@ def sound(proposal: Proposal, words: Text) -> Text:
 
 
 def require_no_contact(words: Text) -> None:
-    """Refused when somebody's number is in a text that others will read."""
+    """Raise `Refused` if the proposal text contains a personal number, such as a mobile or ID number."""
     pii.require_no_personal_numbers(*(value for value in words.columns().values() if isinstance(value, str)))
 
 
 def add_version(proposal: Proposal, words: Text, made_by: int, now: datetime) -> ProposalVersion:
-    """Freeze the next version of a proposal's text; the old ones stay. Refused when somebody's number is in it."""
+    """Store and return the proposal's next text version and reindex it.
+
+    Raises `Refused` if it contains a personal number.
+    """
     require_no_contact(words)
     proposal.version += 1
     row = ProposalVersion(
@@ -260,6 +268,10 @@ def add_version(proposal: Proposal, words: Text, made_by: int, now: datetime) ->
 
 
 def _author(by: Actor, cycle: Cycle, entry: RollEntry | None) -> int:
+    """Return the author's person id: the actor or the resident of `entry`.
+
+    Raises `Refused` unless they are on the roll.
+    """
     if entry is None:
         require(by.roll_entry(cycle.place_id) is not None, rules.NOT_LISTED)
         return by.id
@@ -269,6 +281,7 @@ def _author(by: Actor, cycle: Cycle, entry: RollEntry | None) -> int:
 
 
 def new_row(by: Actor, cycle: Cycle, author: int, words: Text, now: datetime) -> Proposal:
+    """Insert and return a proposal in the draft state with a random draft code."""
     clean = words.clean()
     code = f"draft-{secrets.token_hex(8)}"
     subject = journal.new_subject("proposal", code, cycle.place_id, cycle.path, cycle.id)
@@ -293,6 +306,7 @@ def new_row(by: Actor, cycle: Cycle, author: int, words: Text, now: datetime) ->
 
 
 def _number(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
+    """Give the proposal the cycle's next number. Raises `Refused` if the author has reached their limit."""
     number = queries.next_number(cycle.id)
     most = cycle.pack.proposals_per_resident
     there = queries.submitted_by(proposal.author_id, cycle.id)
@@ -301,7 +315,7 @@ def _number(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
 
 
 def give_number(proposal: Proposal, cycle: Cycle, number: int, now: datetime) -> None:
-    """From now on a proposal is found by its public code."""
+    """Give a proposal its number, submission time and public code."""
     community = cycle.code.rpartition("-")[0]
     proposal.number, proposal.submitted_at = number, now
     proposal.subject.code = rules.code(community, cycle.year, number)
@@ -309,7 +323,10 @@ def give_number(proposal: Proposal, cycle: Cycle, number: int, now: datetime) ->
 
 
 def require_time_left(cycle: Cycle, now: datetime) -> None:
-    """Asked before anybody writes: a draft may be begun before the window opens, not after its end."""
+    """Raise `Refused` if the cycle is not open or its proposal period is over.
+
+    Drafting before the period is allowed.
+    """
     require(cycle.state == "open", rules.CYCLE_CLOSED)
     phase = cycles.phases(cycle.id)["proposing"]
     over = phase.ends_at is not None and phase.ends_at <= now
@@ -317,6 +334,7 @@ def require_time_left(cycle: Cycle, now: datetime) -> None:
 
 
 def _require_window(cycle: Cycle, now: datetime) -> None:
+    """Raise `Refused` unless the proposal period is open and the cycle rules (C1) have taken effect."""
     require(cycle.state == "open", rules.CYCLE_CLOSED)
     phase = cycles.phases(cycle.id)["proposing"]
     inside = cycle_rules.window_open(phase.starts_at, phase.ends_at, now)
@@ -325,6 +343,7 @@ def _require_window(cycle: Cycle, now: datetime) -> None:
 
 
 def _tell_submitted(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
+    """Notify the author that the proposal was submitted and how many seconds it needs by when."""
     notifications.send(
         [proposal.author_id],
         notifications.SUBMITTED,
@@ -337,4 +356,5 @@ def _tell_submitted(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
 
 
 def _other(by: Actor, person: int) -> int | None:
+    """Return `person` as the audit trail's on-behalf-of id, or None if that is the actor."""
     return None if by.person_id == person else person

@@ -1,4 +1,4 @@
-"""Who wrote a proposal or a part merged into it, and who lives with them by the roll: parts of larger statements."""
+"""Subqueries for a proposal's authors, including those of merged proposals, and their households."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def select_authors(proposal_id: Any) -> Select[int]:
-    """Of one proposal."""
+    """Build a subquery for the authors of a proposal and of all proposals merged into it."""
     part = get_alias(Proposal, "part")
     parts = select(part.id, part.author_id)
     found = parts.where(part.id == proposal_id).cte(recursive=True)
@@ -23,12 +23,12 @@ def select_authors(proposal_id: Any) -> Select[int]:
 
 @built_once
 def select_housemates(proposal_id: int) -> Select[int]:
-    """Who lives with an author of one proposal."""
+    """Build a query for the people who share a household with one of a proposal's authors."""
     return select_households(select_authors(proposal_id))
 
 
 def select_written(person_id: int | None) -> Select[int]:
-    """The proposals of which somebody, or one of their household, is an author."""
+    """Build a subquery for the proposals written, wholly or in a merged part, by the person or their household."""
     part, reader = get_alias(Proposal, "part"), get_alias(Person, "reader")
     they = select(reader.id).where(reader.id == person_id)
     parts = select(part.id, part.merged_into_id)
@@ -38,6 +38,6 @@ def select_written(person_id: int | None) -> Select[int]:
 
 
 def has_written(person_id: int, proposal_id: Any) -> ColumnElement[bool]:
-    """The same of one column (call ``has_interest``)."""
+    """Build the SQL condition that the person or their household wrote the proposal in column `proposal_id`."""
     written: ColumnElement[bool] = proposal_id.in_(select_written(person_id))
     return written

@@ -1,4 +1,4 @@
-"""Of a `Proposal` that is deferred: its newest deferral, and how its D2 stood at that moment. Parts of a statement."""
+"""Subqueries about a deferred `Proposal`: its latest deferral and the state of its D2 notice then."""
 
 from __future__ import annotations
 
@@ -16,27 +16,32 @@ from micro_projects.proposals.proposal.rules import DEFERRALS
 
 
 def newest(column: Any) -> ScalarSelect[Any]:
-    """A column of the journal's entry."""
+    """Build a subquery for `column` of the audit entry of a `Proposal`'s latest deferral."""
     query = select(column).order_by(JournalEntry.id.desc()).limit(1).correlate(Proposal)
     acts = [inline_literal(act) for act in DEFERRALS]
     return query.where(JournalEntry.subject_id == Proposal.id, JournalEntry.act.in_(acts)).scalar_subquery()
 
 
 def objected() -> ScalarSelect[Any]:
-    """The objections to a D2 that held it then, for `codes`; None without any."""
+    """Build a subquery for the D2 objections that blocked a `Proposal` at its deferral, as a string for `codes`, or
+    NULL.
+    """
     each = cast(Objection.id, Text).concat(inline_literal(":")).concat(Objection.code)
     held = holds.select_at(Proposal.id, inline_literal("D2"), newest(JournalEntry.at))
     return held.with_only_columns(func.aggregate_strings(each, " ")).correlate(Proposal).scalar_subquery()
 
 
 def codes(objections: str) -> list[str]:
-    """The codes in what `objected` found, oldest first."""
+    """Parse the string from `objected` into objection codes, oldest first."""
     pairs = (one.partition(":") for one in objections.split())
     return [code for _id, _colon, code in sorted(pairs, key=lambda pair: int(pair[0]))]
 
 
 def let_go() -> ScalarSelect[Any]:
-    """Whether its newest D2 had let it go by then; a notice from before the council's last vote is none."""
+    """Build a subquery for whether D2 had released a `Proposal` by its deferral.
+
+    A notice older than the last council vote does not count.
+    """
     voted_since = exists().where(
         JournalEntry.subject_id == Proposal.id,
         JournalEntry.act == inline_literal("proposal.advance"),

@@ -1,4 +1,4 @@
-"""A deferred proposal: why it is, as its page says; and when its author hears that it can be carried on."""
+"""Deferred proposals: explaining the deferral and reminding authors to carry them over."""
 
 from __future__ import annotations
 
@@ -34,13 +34,13 @@ NO_LIST = {
     EXCLUDED: N_("上一轮作废以后，和它互斥的提案已经立项或者还可能经复议立项，所以顺延。"),
     INCOMPLETE: N_("上一轮作废以后，表决条件还没有齐，所以顺延。"),
 }
-"""Said instead where a round was void and no other list was fixed."""
+"""Replacement messages for when a round was voided and no new ballot was frozen."""
 NOT_FOR_CONDITIONS = (EXCLUDED, NO_LIST[EXCLUDED], COUNTED)
 """Reasons that meeting the conditions does not take away."""
 
 
 def why(read: ProposalPage) -> Sentence | None:
-    """The reason of the newest deferral, with no statement; None when it is not deferred."""
+    """Return the reason for a proposal's latest deferral, or None if it is not deferred. Runs no query."""
     if read.proposal.state != "deferred":
         return None
     facts: Any = canonical.load((read.deferral or "{}").encode())
@@ -59,14 +59,14 @@ def why(read: ProposalPage) -> Sentence | None:
 
 
 def _left_off(read: ProposalPage) -> Sentence:
-    """What kept it off the list when that was fixed."""
+    """Return the reason an advanced proposal was left off the ballot when it was frozen."""
     if read.objected:
         return build_message(OBJECTED, codes={"names": deferral_queries.codes(read.objected)})
     return build_message(INCOMPLETE if read.d2_let_go else ON_NOTICE)
 
 
 def defer_left(cycle_id: int, now: datetime) -> None:
-    """Once the result stands, what is deliberated or advanced can reach no ballot: it is deferred. The clock."""
+    """Defer the cycle's proposals that missed the vote, once its result is final, and notify their authors."""
     left = queries.of_cycle(cycle_id, ("deliberating", "advanced"))
     told = left and due_queries.is_counted(cycle_id) and due_queries.has_result(cycle_id)
     if told and not notices.in_doubt(cycle_id, "D3", now) and not _runs_longer(cycle_id, now):
@@ -77,15 +77,15 @@ def defer_left(cycle_id: int, now: datetime) -> None:
 
 
 def _runs_longer(cycle_id: int, now: datetime) -> bool:
-    """Whether a notice of the result is over only until the clock has made it longer."""
+    """Return whether an ended result notice (D3) is about to be extended by the scheduler."""
     results = (one for one in notices.of_cycle(cycle_id) if one.kind == "D3")
     return any(gains_days(one, now) or runs_again(one, now) for one in results)
 
 
 def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
-    """Ideas are asked for: authors hear that what was deferred in the cycle before can be carried into this one."""
+    """Tell the authors of the previous cycle's deferred proposals that they can carry them into this cycle."""
     before = cycles.before(cycle.place_id, cycle.year)
-    if before:  # where the last to hold its result was an upheld objection, no gate did this
+    if before:  # not done yet if an upheld objection was the last hold on its result
         defer_left(before.id, now)
     told = []
     for proposal in queries.of_cycle(before.id, ("deferred", "lapsed")) if before else ():

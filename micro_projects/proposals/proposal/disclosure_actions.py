@@ -1,4 +1,4 @@
-"""P5–P6: the notice of proposals (D1), its supplements, and what upheld objections lead to."""
+"""The notice of proposals (D1), its supplements and the effects of upheld objections (P5–P6)."""
 
 from __future__ import annotations
 
@@ -57,7 +57,10 @@ SUPPLEMENT_OF_SEVERAL = {
 
 
 def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
-    """P5: every submitted proposal with its outcome and reason; those screened in wait for it."""
+    """Post and return the notice listing every submitted proposal with its screening outcome (D1, P5).
+
+    Eligible ones wait for it to end.
+    """
     permit(by, "proposal.disclose", cycle.place_id, cycle.path)
     require(queries.first_notice(cycle.id, "D1") is None, WRONG_STATE)
     require(not queries.of_cycle(cycle.id, ("draft", "submitted", "seconded")), WRONG_STATE)
@@ -83,6 +86,7 @@ def _facts(
     screening: Screening | None,
     withheld: Mapping[int, set[str]],
 ) -> dict[str, Any]:
+    """Return one proposal's facts for a notice: text, seconds and screening outcome, with redactions applied."""
     gone, reason = withheld.get(proposal.author_id, ()), screening.reason if screening else None
     return {
         "proposal": proposal.code,
@@ -97,7 +101,7 @@ def _facts(
 
 
 def text_facts(version: ProposalVersion, withheld: Collection[str] = ()) -> dict[str, Any]:
-    """A proposal's text as disclosed: what its author wrote in sentences can be withheld field by field."""
+    """Return a version's text as notice facts, with the author's free text redactable field by field."""
     facts = queries.text_of(version).facts()
     own = {name: str(facts[name]) for name in OWN_WORDS if name in facts}
     return facts | {
@@ -108,7 +112,7 @@ def text_facts(version: ProposalVersion, withheld: Collection[str] = ()) -> dict
 def supplement(
     by: Actor, kind: str, proposal: Proposal, now: datetime, *, why: str, correction: str | None = None
 ) -> Notice:
-    """Post the notice of `kind` anew for one proposal: only what changed, in full length."""
+    """Post and return a supplementary notice of `kind` for one proposal, with a full notice period."""
     return _supplements(by, kind, [proposal], now, why, correction)[0]
 
 
@@ -120,7 +124,7 @@ def _supplements(
     why: str,
     correction: str | None = None,
 ) -> list[Notice]:
-    """Those that stood on one sheet stand on one again."""
+    """Post supplementary notices, one for each group of proposals that shared a notice; return them."""
     newest = notices.newest_of_each([one.id for one in proposals], kind)
     together: dict[Notice | None, list[Proposal]] = {}
     for one in proposals:
@@ -152,10 +156,12 @@ def _supplements(
 
 
 def _answered(kind: str) -> bool:
+    """Return whether a notice of `kind` includes deliberation facts, which only D2 does."""
     return kind == "D2" and proposal_hooks.get_deliberation_facts.is_implemented()
 
 
 def _why(why: str, proposals: Sequence[Proposal]) -> Sentence:
+    """Build the headline of a supplementary notice from its reason code and proposals."""
     if proposals[1:]:
         return build_message(SUPPLEMENT_OF_SEVERAL[why], count=len(proposals))
     (one,) = proposals
@@ -164,7 +170,7 @@ def _why(why: str, proposals: Sequence[Proposal]) -> Sentence:
 
 
 def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
-    """Keep which version a D notice showed of each proposal (invariant 3); hears every posted notice."""
+    """Record which text version of each proposal a posted D1, D2 or D3 notice showed (invariant 3)."""
     if notice.kind not in ("D1", "D2", "D3"):
         return
     if ids := [s.id for s in subjects if s.kind == "proposal"]:
@@ -174,13 +180,16 @@ def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> No
 
 @built_once
 def _in_force(ids: Sequence[int]) -> Select[int, int, bytes]:
+    """Build a query for the current version number and text hash of these proposals."""
     query = select(Proposal.id, ProposalVersion.number, ProposalVersion.text_hash)
     query = query.join(Proposal, Proposal.id == ProposalVersion.proposal_id)
     return query.where(Proposal.id.in_(ids), ProposalVersion.number == Proposal.version)
 
 
 def may_begin(proposal: Proposal, now: datetime) -> bool:
-    """Whether deliberation may begin: D1 in force let go, nothing owed, its phase come."""
+    """Return whether a proposal can enter deliberation: released by D1, no new version owed, and the phase has
+    started.
+    """
     assert proposal.cycle_id is not None
     newest = notices.newest(proposal.id, "D1")
     return (
@@ -193,14 +202,14 @@ def may_begin(proposal: Proposal, now: datetime) -> bool:
 
 
 def begin(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """P6: D1 is over for it; deliberation begins, and once the vote is counted it is deferred at once. The clock."""
+    """Start deliberation on a proposal (P6), deferring it at once if the cycle's vote is already counted."""
     permit(by, "proposal.begin", proposal.place_id, proposal.path)
     require_gate(proposal.ref, "D1", now)
     require(not queries.rerun_pending(proposal.id), rules.RERUN_PENDING)
     require(may_begin(proposal, now), WRONG_STATE)
     transition_proposal(proposal, "begin", by=by, at=now)
     counted = due_queries.is_counted(queries.cycle_of(proposal).id)
-    if counted:  # no session takes it up any more
+    if counted:  # no council session can take it up any more
         transition_proposal(proposal, "defer", by=by, at=now, counted=True)
     notifications.send(
         [proposal.author_id], notifications.AFTER_COUNT if counted else notifications.BEGUN, proposal, now
@@ -208,19 +217,23 @@ def begin(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    """What an upheld objection against D1, D2 or D3 leads to for one proposal (procedure: the table)."""
+    """Apply the consequences of an upheld objection against `notice` to one proposal."""
     objection_upheld_each([subject_id], notice, outcome, by, now)
 
 
 def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    """The same for several that one notice speaks of, by one answer."""
+    """Apply an upheld objection to several proposals of one notice.
+
+    Depending on the notice kind and `outcome`, this stops an urgent order, posts a supplement, demands a new
+    version, returns proposals to deliberation or defers them.
+    """
     proposals = queries.by_ids(ids)
     about = [(one.ref, None) for one in proposals]
     journal.write_each(by, "proposal.objection_upheld", about, now, notice=notice.code, outcome=outcome)
     if notice.kind == "E8":
         for one in proposals:
             urgent_actions.stop(one, notice.code, by, now)
-    elif outcome == "fact":  # the decision's own words say what is right
+    elif outcome == "fact":  # the decision's text is the correction
         _supplements(by, notice.kind, proposals, now, "fact", objections.upheld_answer(notice.id, ids[0]))
     elif notice.kind == "D1" and outcome == "procedure":
         _supplements(by, "D1", _in(proposals, "screened_in", "deliberating"), now, "procedure")
@@ -238,11 +251,12 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
 
 
 def _in(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
+    """Return the proposals that are in one of `states`."""
     return [one for one in proposals if one.state in states]
 
 
 def _voted_anew(ids: Sequence[int], notice: Notice) -> set[int | None]:
-    """Those of which the vote that a D2 tells is void already, or was followed by another."""
+    """Return the ids of proposals that were returned or voted on again by the council after this notice was posted."""
     query = select(JournalEntry.subject_id).where(
         JournalEntry.subject_id.in_(ids),
         JournalEntry.act.in_(("proposal.return", "proposal.advance", "proposal.defer_again")),
@@ -252,7 +266,7 @@ def _voted_anew(ids: Sequence[int], notice: Notice) -> set[int | None]:
 
 
 def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
-    """Back to deliberation, but for those that stay deferred."""
+    """Return proposals to deliberation after an upheld objection, except those that stay deferred."""
     ids = [one.id for one in proposals]
     shut_gates(notices.newest_of_each(ids, "D2").values(), ids)
     if staying := _staying(proposals):
@@ -262,7 +276,7 @@ def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Act
 
 
 def _staying(proposals: Sequence[Proposal]) -> list[Proposal]:
-    """What is deferred stays so once the vote is counted, or it goes on in the next cycle."""
+    """Return the deferred proposals that stay deferred: all once the vote is counted, otherwise those carried over."""
     deferred = _in(proposals, "deferred")
     if deferred and not due_queries.is_counted(queries.cycle_of(deferred[0]).id):
         return [one for one in deferred if queries.carried_to(one.id)]
@@ -270,7 +284,10 @@ def _staying(proposals: Sequence[Proposal]) -> list[Proposal]:
 
 
 def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime) -> None:
-    """What is on the ballot already can get no new version: it owes one all the same, and is not approved."""
+    """Record that these proposals need a new text version, and notify their authors.
+
+    One already on the ballot cannot comply and is disqualified.
+    """
     at, owing = bulk.encode_instant(now), _in(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
     rows = [(one.id, notice.id, notice.kind, one.version, at) for one in owing]
     bulk.insert_rows(Rerun, "proposal_id notice_id kind version at", rows)
@@ -289,13 +306,14 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime
 
 
 def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
+    """Send each proposal's author the notification `msgid`, in one batch."""
     with inbox.batch_notifications():
         for one in proposals:
             notifications.send([one.author_id], msgid, one, now)
 
 
 def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """A new version is there: what an upheld objection asked for is done; if it was to D1, that is posted anew."""
+    """Mark demands for a new version as met, and post a D1 supplement if the objection was against D1."""
     owed = [r for r in queries.pending_reruns(proposal.id) if r.version < proposal.version]
     if not owed:
         return
@@ -308,6 +326,6 @@ def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def close_appeals(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """The notice of proposals is over: who was screened out and did not appeal stays so (P4). The clock."""
+    """Record that the cycle's period for appeals against screening has ended (P4). Called by the scheduler."""
     permit(by, "proposal.close_appeals", cycle.place_id, cycle.path)
     journal.write_audit_entry(by, "proposal.close_appeals", cycle.ref, now)

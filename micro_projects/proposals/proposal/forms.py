@@ -1,4 +1,4 @@
-"""Forms of proposals: shape only."""
+"""Forms for proposals. Business rules are checked by the actions."""
 
 from __future__ import annotations
 
@@ -37,12 +37,12 @@ from micro_projects.web.forms import (
 
 
 def yes_no(yes: Any, no: Any) -> list[SelectChoice]:
-    """The two answers of a decision."""
+    """Return ``yes`` and ``no`` form choices with the given labels."""
     return [SelectChoice("yes", yes), SelectChoice("no", no)]
 
 
 class _Written(Form):
-    """A field for each that `Text` declares."""
+    """Base form that receives a field for each text field of `Text`."""
 
 
 for _name, _said in SAID.items():
@@ -55,7 +55,7 @@ for _name, _said in SAID.items():
 
 
 class WordsForm(_Written):
-    """The words of a proposal."""
+    """Form for a proposal's text, kind and estimate."""
 
     kind = RadioField(
         _l("类别"),
@@ -70,24 +70,24 @@ class WordsForm(_Written):
     )
 
     TEXTS = tuple(SAID)
-    """The fields above, in their order."""
+    """The names of the text fields, in order."""
     NEEDED = NEEDED
 
     def complete(self) -> bool:
-        """Mark every field of P2 that is still empty; whether none is."""
+        """Add an error to each empty required field (P2); return whether all are filled."""
         empty = [self[name] for name in self.NEEDED if not self[name].data]
         for field in empty:
             field.errors = [*field.errors] or [_("请填写这一项。")]
         return not empty
 
     def words(self) -> Text:
-        """What was typed, as a value."""
+        """Return the form's values as a proposal `Text`."""
         written = {name: self[name].data or "" for name in (*self.TEXTS, "kind")}
         return Text(**written, estimate=self.estimate.data or ZERO)
 
 
 class DraftForm(WordsForm):
-    """A draft; a worker names the resident it is entered for."""
+    """Form for a draft proposal; a worker can name the resident it is for."""
 
     resident = StringField(
         _l("代哪位居民填写"),
@@ -108,13 +108,13 @@ class DraftForm(WordsForm):
     go_on = SubmitField(_l("下一步：看相似提案"))
 
     def sound(self) -> bool:
-        """Whether it can be kept or, to go on, submitted; all that is missing is marked at once."""
+        """Validate the form; when continuing to submission, also require every field. Return whether it is valid."""
         valid = self.validate()
         return (not self.go_on.data or self.complete()) and valid
 
 
 class SecondForm(Form):
-    """A resident for whom a worker enters a second."""
+    """Form in which a worker seconds a proposal for a resident."""
 
     resident = StringField(
         _l("代哪位居民附议"),
@@ -125,7 +125,7 @@ class SecondForm(Form):
 
 
 class PrepareForm(Form):
-    """What the worker found."""
+    """Form for the worker's screening notes."""
 
     ground = SelectField(
         _l("可能适用的条款"),
@@ -139,7 +139,7 @@ class PrepareForm(Form):
 
 
 class ScreenForm(Form):
-    """The officer's decision."""
+    """Form for the officer's screening decision."""
 
     passed = RadioField(
         _l("初审结果"),
@@ -161,13 +161,13 @@ class ScreenForm(Form):
     )
 
     def validate_ground(self, field: SelectField) -> None:
-        """What is said to be on the negative list does not pass."""
+        """Reject a pass that also names a ground from the negative list."""
         if field.data and self.passed.data == "yes":
             raise ValidationError(_l("选了依据的条款，请在上面选“不通过”；通过的，请改回“通过的不用选”。"))
 
 
 class AppealForm(Form):
-    """Why the author appeals."""
+    """Form for an appeal against screening."""
 
     text = TextAreaField(
         _l("申诉理由"),
@@ -177,7 +177,7 @@ class AppealForm(Form):
 
 
 class DecisionForm(Form):
-    """The decision on what was resolved."""
+    """Form for approving or refusing a selected proposal."""
 
     approved = RadioField(
         _l("决定"),
@@ -202,17 +202,17 @@ class DecisionForm(Form):
     document = UploadField(_l("附上会议决定"), [Optional()])
 
     def validate_ground(self, field: SelectField) -> None:
-        """What has a legal ground against it is not approved."""
+        """Reject an approval that also names a ground for refusal."""
         if field.data and self.approved.data == "yes":
             raise ValidationError(_l("选了依据的条款，请在上面选“不予审定”；审定的，请改回“审定的不用选”。"))
 
 
 class PlainForm(Form):
-    """A button of its own."""
+    """A form without fields, for a single button."""
 
 
 def fill_from(form: Any, words: Text) -> None:
-    """Put kept words into a form that is shown."""
+    """Prefill a form with a stored proposal text."""
     for name in (*WordsForm.TEXTS, "kind", "estimate"):
         form[name].data = getattr(words, name)
     if not words.estimate:

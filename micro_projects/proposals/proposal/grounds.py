@@ -13,7 +13,7 @@ NEGATIVE_LIST = {
     "recurring_wages": N_("用于长期人员工资或日常办公经费"),
     "form": N_("要件不齐，补正后仍不符合形式要求"),
 }
-"""Code → what people read. From published guidance (Shenzhen 2015–2016); form and this list only, never merit."""
+"""Labels by code, from published guidance (Shenzhen 2015–2016). Screening checks form and this list, never merit."""
 
 LEGAL_GROUNDS = {
     "law": N_("违反法律、法规的强制性规定"),
@@ -22,4 +22,4 @@ LEGAL_GROUNDS = {
     "overlap": N_("与已批准实施的政府投资项目重复"),
     "procedure": N_("决议程序违反本办法，须依法纠正"),
 }
-"""Code → what people read: the only grounds on which a resolved proposal may be refused (P14)."""
+"""Labels by code of the only grounds on which a selected proposal may be refused (P14)."""

@@ -1,4 +1,4 @@
-"""One line of a proposal's life, from idea to settlement; higher packages hear ``proposal_life`` and add theirs."""
+"""Labels and status sentences for a proposal's timeline and page."""
 
 from __future__ import annotations
 
@@ -6,9 +6,9 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.machine import STATES
 
 NOT_VOTED_ON = "proposal.not_fund.unvoted"
-"""How ``proposal.not_fund`` is told where it names no round: after a void one, no other was held for it."""
+"""The step key for ``proposal.not_fund`` without a round, when a voided vote was not repeated."""
 OFFICE = ".by_office"
-"""After the act of a step on which the sub-district decided in the council's place."""
+"""Suffix of a step key when the sub-district decided in the council's place."""
 STEPS = {
     "proposal.submit": N_("提案已提交"),
     "proposal.second": N_("附议人数已够"),
@@ -54,7 +54,7 @@ STEPS = {
     f"proposal.ask_district{OFFICE}": N_("街道代为决定：提请区里复议"),
     f"proposal.not_ask_district{OFFICE}": N_("街道代为决定：不提请复议"),
 }
-"""Journal act → what people read; other acts are not steps of a life."""
+"""Timeline labels by audit action; other actions are not shown."""
 
 TONES = {
     "submitted": "running",
@@ -73,7 +73,7 @@ TONES = {
     "reconsidering": "held",
     "draft": "waiting",
 }
-"""State → the tone of its word; the others have ended."""
+"""Badge style by state; unlisted states count as ended."""
 
 GROUPS = {
     "seconding": (N_("征集附议"), ("submitted",)),
@@ -97,7 +97,7 @@ GROUPS = {
         ),
     ),
 }
-"""How the list can be seen in parts: name in the address → (what people read, states)."""
+"""List filters: URL name to (label, states)."""
 
 ANSWERS_NOW = {
     "draft": N_("这是草稿，还没有提交；只有提案人和社区工作者看得到。"),
@@ -148,7 +148,7 @@ AFTER = {
     ),
     ("on_ballot", "proposal.void"): N_("上一轮投票作废，这件提案重新交付表决。"),
 }
-"""A state, and a step that was taken → the first sentence, where the usual one would tell of another way."""
+"""Overrides of the status sentence, by (state, step taken)."""
 
 BY_COUNCIL = {
     STATES["on_ballot"]: N_("居民议事会逐项表决"),
@@ -161,7 +161,7 @@ BY_COUNCIL = {
     ANSWERS_NOW["selected"]: N_("议事会表决入选，等待决议公开期满和街道审定。"),
     ANSWERS_NOW["not_funded"]: N_("议事会表决没有入选；为什么，见结果页的说明。"),
 }
-"""Words of the residents' vote → what is said where the council resolves instead."""
+"""Replacement wording for cycles in which the council decides instead of a residents' vote."""
 
 BY_OFFICE = {
     ANSWERS_NOW["selected"]: N_("议事会应到不足五人，由街道代为决定入选；等待决议公开期满和街道审定。"),
@@ -169,16 +169,16 @@ BY_OFFICE = {
     ANSWERS_NOW["ratified"]: N_("等不到投票，街道用应急预备金先办；议事会应到不足五人，由街道代为决定追认。"),
     ANSWERS_NOW["not_ratified"]: N_("街道按应急立了项；议事会应到不足五人，由街道代为决定，没有追认。"),
 }
-"""First sentences → what is said where the sub-district decided in the council's place."""
+"""Replacement status sentences for when the sub-district decided in the council's place."""
 DECIDING = ("proposal.select", "proposal.not_fund", "proposal.ratify", "proposal.not_ratify")
-"""The steps of which that is told."""
+"""The steps to which `BY_OFFICE` applies."""
 
 OF_ANY_CYCLE = STATES | {"on_ballot": N_("已交付表决")}
-"""What people read for each state in a list of several cycles, whoever resolves in each."""
+"""State labels for lists that span cycles, neutral about who decides."""
 
 
 def state_names(resolve_by: str) -> dict[str, str]:
-    """What people read for each state, in a cycle that is resolved so."""
+    """Return the state labels for a cycle decided by residents or, if `resolve_by` is ``council``, by the council."""
     return (
         {state: BY_COUNCIL.get(text, text) for state, text in STATES.items()}
         if resolve_by == "council"
@@ -194,9 +194,9 @@ HELD = {
     "selected": ("D1 D2 D3", N_("已经入选，但有异议没有办结，街道暂时不能审定：%(who)s")),
     "urgent": ("E8", N_("街道按应急立项，但有异议没有办结，暂时不能开工：%(who)s")),
 }
-"""State → the notices whose open objections hold it, and the first sentence then: who must do what until when."""
+"""By state: the notice kinds whose open objections block a proposal, and the status sentence then."""
 FREE = frozenset({"draft", "submitted", "seconded", "not_seconded", "on_ballot"})
-"""States in which no notice about it runs: nothing can hold it."""
+"""States in which no notice can block a proposal."""
 OWED = N_("异议成立，等提案人最迟%(until)s修改文本；改好以后补充公示，在那之前不往下走。")
 OWED_FOR_VOTE = N_("异议成立，等提案人最迟%(until)s修改文本；改好以后重新征求意见，才能再由议事会表决。")
 

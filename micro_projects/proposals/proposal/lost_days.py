@@ -1,4 +1,4 @@
-"""Days that an outage took and the clock gave back: the journal keeps the new end."""
+"""Deadline extensions granted after an outage, as recorded in the audit trail."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def made_up(ids: Collection[int]) -> dict[int, datetime]:
-    """Of these proposals, those whose author or council got days back after an outage, and until when at last."""
+    """Return the latest extended deadline, by id, of those proposals that were given extra days after an outage."""
     query = select(JournalEntry.subject_id, JournalEntry.facts).order_by(JournalEntry.id)
     query = query.where(JournalEntry.subject_id.in_(ids), JournalEntry.act == "proposal.extend")
     rows = db.session.execute(query).all() if ids else []
@@ -22,23 +22,23 @@ def made_up(ids: Collection[int]) -> dict[int, datetime]:
 
 
 def end_of(proposal_id: int, until: datetime) -> datetime:
-    """The end of a time to rewrite or to ask the district that was first given `until` then."""
+    """Return the deadline `until` for amending or referring a proposal, extended if an outage added days."""
     return ends_of({proposal_id: until})[proposal_id]
 
 
 def ends_of(first_given: Mapping[int, datetime]) -> dict[int, datetime]:
-    """The same of several, by proposal: one statement."""
+    """Return the given deadlines by proposal id, each extended if an outage added days."""
     longer = made_up(list(first_given))
     return {one: max(until, longer.get(one, until)) for one, until in first_given.items()}
 
 
 def newest() -> ScalarSelect[str]:
-    """For another statement: the facts of the last time that a `Proposal` got days back."""
+    """Build a subquery for the facts of a `Proposal`'s latest deadline extension."""
     query = select(JournalEntry.facts).order_by(JournalEntry.id.desc()).limit(1).correlate(Proposal)
     query = query.where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.extend")
     return query.scalar_subquery()
 
 
 def until_in(facts: str) -> datetime:
-    """The new end that such facts name."""
+    """Return the new deadline stored in the JSON facts of a ``proposal.extend`` audit entry."""
     return datetime.fromisoformat(json.loads(facts)["until"])

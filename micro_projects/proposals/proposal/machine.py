@@ -1,4 +1,4 @@
-"""The proposal's transition table, P1–P14. The packages of each step import it; nobody else names a state."""
+"""The proposal state machine (P1–P14) and its state labels."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 COUNT = "count"
-"""The holder of steps the counting rule takes (P11): no person, not the clock."""
+"""The actor for transitions made by the vote count (P11)."""
 
 _BEFORE_BALLOT = ("submitted", "seconded", "screened_in", "deliberating", "deferred", "advanced")
 
@@ -25,7 +25,7 @@ MACHINE = Machine(
         step("deliberating", "merge", "merged", "resident", "P7"),
         step("deliberating", "advance", "advanced", "moderator", "P8"),
         step("deliberating", "not_advance", "not_advanced", "moderator", "P8"),
-        # by the clock: the vote is counted when its deliberation begins, or the result stands before it ends
+        # By the scheduler: if the vote is counted before deliberation begins, or is final before it ends.
         step("deliberating", "defer", "deferred", f"moderator {CLOCK}", "P8"),
         step("deliberating", "refer", "referred", "moderator", "P8"),
         step("deferred", "advance", "advanced", "moderator", "P8"),
@@ -34,7 +34,7 @@ MACHINE = Machine(
         step("deferred", "return", "deliberating", "officer district panel", "D2"),
         step("advanced", "return", "deliberating", "officer district panel", "D2"),
         step("advanced", "ballot", "on_ballot", CLOCK, "P10"),
-        # still held, or a condition of P10 unmet, when the round must freeze
+        # Still blocked by an objection or an unmet condition (P10) when the ballot is frozen.
         step("advanced", "defer", "deferred", CLOCK, "P10"),
         step("on_ballot", "select", "selected", COUNT, "P11"),
         step("on_ballot", "not_fund", "not_funded", COUNT, "P11"),
@@ -47,12 +47,12 @@ MACHINE = Machine(
         step("refused", "lapse", "refused_finally", CLOCK, "P14"),
         step("reconsidering", "approve", "approved", "district", "P14"),
         step("reconsidering", "refuse", "refused_finally", "district", "P14"),
-        # what cannot wait for the cycle: ordered, on notice for a day, decided by the council's next session
+        # Urgent projects: ordered, on notice for a day, then put to the council's next session.
         step("draft", "urge", "urgent", "officer district", "urgent"),
         step("urgent", "stop", "withdrawn", "officer district panel", "urgent"),
         step("urgent", "ratify", "ratified", "moderator", "urgent"),
         step("urgent", "not_ratify", "not_ratified", "moderator", "urgent"),
-        # a new version was owed after an upheld objection, and nobody wrote it
+        # A new version demanded by an upheld objection was not written in time.
         step("screened_in", "expire", "lapsed", CLOCK, "D1"),
         step("deliberating", "expire", "lapsed", CLOCK, "D2"),
         *(step(s, "withdraw", "withdrawn", "resident worker", "P14") for s in _BEFORE_BALLOT),
@@ -90,6 +90,6 @@ STATES = {
     "ratified": N_("应急立项，已追认"),
     "not_ratified": N_("应急立项，没有追认"),
 }
-"""What people read for each state."""
+"""Display labels by state."""
 
 assert MACHINE.states == set(STATES)

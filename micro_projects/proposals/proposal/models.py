@@ -1,4 +1,4 @@
-"""Proposals with their versions, seconds, screening, appeal, decision."""
+"""Models for proposals and their versions, seconds, screening, appeal and decision."""
 
 from datetime import date, datetime
 
@@ -16,11 +16,11 @@ from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.text_fields import Text
 
 NOTICES = ("notice.D1", "notice.D2", "notice.D3", "notice.E8")
-"""The entries that print proposals' own words."""
+"""Log entry kinds that contain proposal text."""
 
 
 class Proposal(IsSubject, HasState, Base):
-    """An idea until resolved (提案). Its text is its versions'; the newest is in force."""
+    """A proposal (提案). Its text is stored in `ProposalVersion`; the newest version is current."""
 
     __tablename__ = "proposal"
     __table_args__ = (
@@ -35,7 +35,7 @@ class Proposal(IsSubject, HasState, Base):
     entered_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     """The worker who entered it for the author (代办)."""
     number: Mapped[int | None]
-    """The how-many-eth submitted proposal of its cycle; none while a draft."""
+    """The sequence number within its cycle; None for a draft."""
     version: Mapped[int]
     """The number of the version in force; 0 while a draft."""
     title: Mapped[str]
@@ -44,23 +44,23 @@ class Proposal(IsSubject, HasState, Base):
     """``service``, ``goods``, ``works``."""
     estimate: Mapped[Money]
     seconds: Mapped[int]
-    """How many second it; equals the rows of `second` (checked by doctor)."""
+    """The number of seconds; ``doctor`` checks it against the `second` table."""
     submitted_at: Mapped[datetime | None]
     organisation: Mapped[str]
     """The organisation that proposes a service, if one does."""
     survey_answers: Mapped[int | None]
-    """Answers to its needs survey."""
+    """The number of responses to the organisation's needs survey."""
     similar_shown_at: Mapped[datetime | None]
     """When the author was shown similar proposals (P2)."""
     merged_into_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"))
     carried_from_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"))
     """The deferred proposal of the cycle before that this one continues."""
     copied_from_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"))
-    """The past project whose words it began with, or the matter that it was made of."""
+    """The past project it was copied from, or the service request it was made from."""
 
 
 class HasText:
-    """Mixed into a row that keeps the words of a proposal: a column for each field of `Text`."""
+    """Mixin that adds a column for each field of a proposal's `Text`."""
 
     title: Mapped[str]
     problem: Mapped[str]
@@ -74,12 +74,12 @@ class HasText:
 
     @property
     def words(self) -> Text:
-        """They, as a value."""
+        """The row's text columns as a `Text`."""
         return Text.of(self)
 
 
 class ProposalVersion(HasText, Base):
-    """A frozen text (版本). Never changed; amending writes the next."""
+    """An immutable version (版本) of a proposal's text."""
 
     __tablename__ = "proposal_version"
     __table_args__ = (CheckConstraint("estimate > 0", name="estimate"),)
@@ -96,7 +96,7 @@ class ProposalVersion(HasText, Base):
 
 
 class ProposalDraft(HasText, Base):
-    """The words of a draft, still changing; gone when version 1 is written."""
+    """The editable text of a draft; deleted on submission."""
 
     __tablename__ = "proposal_draft"
 
@@ -119,7 +119,7 @@ class DisclosedText(Base):
 
 
 class Rerun(Base):
-    """What an upheld objection of substance asks for: a new version, then the step anew."""
+    """A demand for a new text version, created when an objection of substance is upheld."""
 
     __tablename__ = "rerun"
     __table_args__ = (
@@ -131,9 +131,9 @@ class Rerun(Base):
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"))
     notice_id: Mapped[int] = mapped_column(ForeignKey("notice.id"))
     kind: Mapped[str]
-    """Of the notice objected to."""
+    """The kind of the notice objected to."""
     version: Mapped[int]
-    """The version it found wrong; a later one settles it."""
+    """The version found wrong; any later one meets the demand."""
     at: Mapped[datetime]
     settled_at: Mapped[datetime | None]
 
@@ -182,7 +182,7 @@ class ScreeningAppeal(Base):
 
 
 class Decision(Base):
-    """The sub-district's (or district's) approval or refusal of what was resolved (P14)."""
+    """The sub-district's or district's approval or refusal of a selected proposal (P14)."""
 
     __tablename__ = "decision"
 
@@ -193,7 +193,7 @@ class Decision(Base):
     approved: Mapped[bool]
     meeting_number: Mapped[str]
     meeting_on: Mapped[date]
-    """The 街道 meeting's day."""
+    """The date of the sub-district's meeting."""
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     """The attached decision."""
     ground: Mapped[str | None]
@@ -240,8 +240,8 @@ add_check_trigger(
 )
 append_only("decision")
 
-# Invariant 2, held by the database too: no step behind D1, D2, D3 before the notice in force let go. What was advanced
-# or selected anew has a new one.
+# Invariant 2: no step before the current D1, D2 or D3 notice has released the proposal. A proposal advanced
+# or selected again needs a new notice.
 for source, target, kind, since in (
     ("screened_in", "deliberating", "D1", ""),
     ("advanced", "on_ballot", "D2", "OLD.state_since"),
@@ -264,7 +264,7 @@ _RESOLVED = (
     "EXISTS (SELECT 1 FROM proposal_version v WHERE v.proposal_id = NEW.id AND v.number = NEW.version "
     "AND v.text_hash = {D2} AND v.text_hash = {D3})"
 )
-# Invariant 3: only the text of D2 and D3 in force is approved.
+# Invariant 3: only the text shown in the current D2 and D3 notices can be approved.
 add_check_trigger(
     "proposal_text_resolved",
     "proposal",

@@ -1,4 +1,4 @@
-"""The one way a proposal takes a step, whoever takes it: compare-and-swap, journal, and word to those who follow."""
+"""State transitions of proposals, with their audit entries, public log entries and events; shared preconditions."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ STEPPED = {
     ),
     "lapse": N_("提案%(code)s《%(title)s》到年度结束时没有交付表决，随年度终止；下一年度可以重新提出。"),
 }
-"""Steps that no other disclosure tells."""
+"""Log messages for transitions that no other public entry reports."""
 BY_OFFICE = STEPPED | {
     "ask_district": N_("议事会应到不足五人，由街道代为决定：提案%(code)s《%(title)s》提请区里复议。")
 }
-"""The same where the sub-district decided in the council's place."""
+"""Log messages for when the sub-district decided in the council's place."""
 TOLD_BY = {
     "submit": "notice.D1",
     "second": "notice.D1",
@@ -57,17 +57,19 @@ TOLD_BY = {
     "ratify": "session.minutes",
     "not_ratify": "session.minutes",
 }
-"""Steps that are disclosed otherwise, and by which kind."""
+"""Transitions reported by another public entry, with that entry's kind."""
 QUIET = (("draft", "withdraw"), ("draft", "lapse"), ("refused", "lapse"), ("deliberating", "defer"))
-"""A draft is nobody's business; the last two are told as ``proposal.refused_finally`` and in the minutes.
+"""(state, transition) pairs with no log entry of their own.
 
-What is deferred because the vote is ``counted`` is in no minutes."""
+Drafts are private; the last two appear as ``proposal.refused_finally`` and in the minutes. A deferral because the
+vote is ``counted`` is in no minutes, so it is logged.
+"""
 MINUTED_ELSEWHERE = {
     "not_advance": N_("议事会没有同意提案%(code)s《%(title)s》交付表决。"),
     "refer": N_("提案%(code)s《%(title)s》经议事会表决，转为诉求办理。"),
     "defer": STEPPED["defer"],
 }
-"""Told all the same where the session, and so its minutes, belong to another cycle."""
+"""Log messages used when the session's minutes belong to another cycle."""
 NOT_VOTED_AGAIN = N_("提案%(code)s《%(title)s》不再表决：异议成立以后文本没有修改，不能审定。")
 AFTER_COUNT = N_("提案%(code)s《%(title)s》没有赶上本年度的表决，顺延；附议保留，可以带到下一年度。")
 AFTER_UPHELD = N_("提案%(code)s《%(title)s》因对决议公开的异议成立而顺延；附议保留，可以带到下一年度。")
@@ -75,17 +77,19 @@ PLACE_TAKEN = N_("提案%(code)s《%(title)s》不再表决：和它互斥的提
 
 
 def transition_proposal(proposal: Proposal, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
-    """Take step `act` of the table and tell ``proposal_moved``. The caller has permitted it."""
+    """Apply transition `act` to a proposal, log it and emit the transition events. The caller checks permission."""
     take_all([proposal], act, by=by, at=at, **facts)
 
 
 def who_decides(proposal: Proposal, now: datetime) -> dict[str, Any]:
-    """Facts of a step that follows from a motion: they say so where the sub-district decided in the council's place."""
+    """Return ``{"by_office": True}`` if the sub-district is deciding this proposal in the council's place, else an
+    empty dict.
+    """
     return {"by_office": True} if proposal_hooks.check_decided_by_office(proposal.id, now) else {}
 
 
 def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
-    """`take` for proposals that are in one state: all move, then each is told of."""
+    """Apply transition `act` to proposals that share one state, then log each and emit the transition events."""
     before = proposals[0].state if proposals else ""
     journal.move_all(proposals, MACHINE, act, by=by, at=at, **facts)
     for proposal in proposals:
@@ -102,7 +106,7 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
 
 
 def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
-    """`take_all` whatever states they are in; entries and letters are written together."""
+    """Apply transition `act` to proposals in any states, batching log entries and notifications."""
     if not proposals:
         return
     by_state: dict[str, list[Proposal]] = {}
@@ -114,13 +118,16 @@ def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetim
 
 
 def disclose_not_voted_again(proposals: Sequence[Proposal], at: datetime, *, excluded: bool = False) -> None:
-    """They end after a void round, for their text cannot be approved or they are `excluded`: no count tells that."""
+    """Log publicly that proposals get no new vote after a void round, because their text cannot be approved or they
+    are `excluded`.
+    """
     with many(), batch_notifications(), followers_of([one.id for one in proposals]):
         for proposal in proposals:
             _disclose(proposal, PLACE_TAKEN if excluded else NOT_VOTED_AGAIN, "on_ballot", at)
 
 
 def _disclose(proposal: Proposal, words: str, before: str, at: datetime) -> None:
+    """Write a ``proposal.moved`` public log entry for a change from state `before`."""
     disclose_about(
         proposal,
         "proposal.moved",
@@ -136,12 +143,15 @@ def _disclose(proposal: Proposal, words: str, before: str, at: datetime) -> None
 
 
 def is_worker(by: Actor, path: str) -> bool:
-    """Whether somebody is a worker of the place: who enters for people that come in person (代办)."""
+    """Return whether the actor is a community worker for the area at `path`, and so may act for residents (代办)."""
     return by.holds(frozenset({"worker"}), path)
 
 
 def require_author(by: Actor, proposal: Proposal) -> int | None:
-    """Refuse all but the author and, on the author's behalf, a worker of the place: then the author's id."""
+    """Raise `Refused` (403) unless the actor is the author or a local worker.
+
+    Return the author's id for a worker, else None.
+    """
     if by.person_id == proposal.author_id:
         return None
     require(is_worker(by, proposal.path), rules.NOT_AUTHOR)
@@ -149,12 +159,14 @@ def require_author(by: Actor, proposal: Proposal) -> int | None:
 
 
 def require_no_interest(by: Actor, proposal: Proposal) -> None:
-    """Refuse whoever wrote it or what was merged into it, lives with one who did, or entered it."""
+    """Raise `Refused` (403) if the actor has a conflict of interest: author, co-author, their household or the
+    entering worker.
+    """
     require(not interested(proposal, by.id), rules.OWN_INTEREST)
 
 
 def require_no_vote(*proposals: Proposal) -> None:
-    """Refuse a change of what the council is voting on: nobody undoes a vote whose course they see and dislike."""
+    """Raise `Refused` if the council is voting on any of the proposals, so nobody can undo a vote in progress."""
     if proposal_hooks.check_council_vote_running.is_implemented():
         require(
             not proposal_hooks.check_council_vote_running([one.id for one in proposals]), rules.BEING_VOTED_ON

@@ -1,4 +1,4 @@
-"""What proposals write to people: the author, and whoever must act next. Never a reason that names a person."""
+"""Notifications about proposals. They never include a reason that names a person."""
 
 from __future__ import annotations
 
@@ -88,19 +88,22 @@ TELL_TO_CARRY = N_(
     "顺延的提案《%(title)s》可以连同附议带到%(year)d年度，提案人收不到消息。请在%(until)s前问本人带不带，窗口可以代办。"
 )
 _AT_ONCE = frozenset({SCREENED_OUT, AMEND, AMEND_FOR_VOTE, TAKEN_BACK, URGENT, CARRIED, APPEAL_LATE, OVERDUE})
-"""A limit runs, or has run out, for whoever reads these, though they name none to come."""
+"""Messages sent immediately because a deadline is running, although they mention none."""
 
 
 def send(
     people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime, **facts: object
 ) -> None:
-    """One message about a proposal."""
+    """Send `people` the notification `msgid` about a proposal."""
     told = build_message(msgid, title=proposal.title, **facts)
     inbox.send_notification(people, told, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
 
 
 def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: object) -> None:
-    """Of one community's proposals, those whose author no letter reaches: a worker is led to them at the counter."""
+    """Ask community workers to relay `msgid` to those authors whom notifications cannot reach.
+
+    All proposals must be of one community.
+    """
     authors = [one.author_id for one in proposals]
     if authors and (entries := passing_on.unreached(authors, proposals[0].place_id)):
         place = db.session.get_one(Place, proposals[0].place_id)

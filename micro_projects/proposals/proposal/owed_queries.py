@@ -1,4 +1,4 @@
-"""What offices owe on proposals, as the home page says it."""
+"""Overdue approvals and unratified urgent projects, for the home page."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 class Owed(NamedTuple):
-    """What the home page says every day until it is made good."""
+    """Outstanding issues with proposals that the home page shows until resolved."""
 
     approvals: list[tuple[Proposal, datetime]]
     """Selected proposals whose approval was disclosed as overdue, and since when."""
@@ -25,7 +25,7 @@ class Owed(NamedTuple):
 
 
 def owed(path: str, now: datetime) -> Owed:
-    """Below a path: one statement."""
+    """Return the overdue approvals and unratified urgent projects in the area at `path` and below."""
     rows = [(row[0], row[1]) for row in db.session.execute(*_owed(path, now))]
     return Owed(
         [(proposal, at) for proposal, at in rows if proposal.state == "selected"],
@@ -35,6 +35,7 @@ def owed(path: str, now: datetime) -> Owed:
 
 @built_once
 def _owed(path: str, now: datetime) -> Select[Proposal, datetime]:
+    """Build the query for overdue approvals and unratified urgent projects under `path`."""
     due = (DueWork.job == "proposal.approval_overdue") & (DueWork.key == approval_key())
     late = (Proposal.state == "selected") & (DueWork.due_at <= now)
     return (

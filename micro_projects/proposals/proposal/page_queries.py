@@ -1,4 +1,4 @@
-"""What the pages and the clock read of proposals: each a fixed number of statements."""
+"""Queries for proposal pages and scheduled jobs, each in a fixed number of statements."""
 
 from __future__ import annotations
 
@@ -59,29 +59,30 @@ from micro_projects.proposals.proposal.queries import carry_until, seconded_by
 
 
 def screenings(ids: Sequence[int]) -> dict[int, Screening]:
-    """The screenings of several proposals, one statement."""
+    """Return the screenings of these proposals, by proposal id."""
     rows = db.session.scalars(select(Screening).where(Screening.proposal_id.in_(ids)))
     return {row.proposal_id: row for row in rows}
 
 
 def phase_start(cycle_id: int, name: str) -> datetime:
-    """The earliest moment of a phase."""
+    """Return the planned start of the cycle's phase `name`."""
     starts: datetime = db.session.scalars(*_phase_start(cycle_id, name)).one()
     return starts
 
 
 @built_once
 def _phase_start(cycle_id: int, name: str) -> Select[datetime]:
+    """Build the query for the start of a cycle's phase."""
     return select(Phase.starts_at).where(Phase.cycle_id == cycle_id, Phase.name == name)
 
 
 def authors(proposal_id: int) -> set[int]:
-    """The author, and the authors of what was merged into it, directly or by way of another."""
+    """Return the person ids of a proposal's author and the authors of all proposals merged into it."""
     return authors_of([proposal_id])[proposal_id]
 
 
 def authors_of(ids: Sequence[int]) -> dict[int, set[int]]:
-    """The same for each of these: one statement."""
+    """Return the authors, including those of merged proposals, by proposal id."""
     found: dict[int, set[int]] = {one: set() for one in ids}
     for one, author in db.session.execute(*_authors(list(found))):
         found[one].add(author)
@@ -90,6 +91,7 @@ def authors_of(ids: Sequence[int]) -> dict[int, set[int]]:
 
 @built_once
 def _authors(ids: Sequence[int]) -> Select[int, int]:
+    """Build a recursive query for (proposal id, author id), including merged proposals."""
     own = select(Proposal.id.label("whole"), Proposal.id, Proposal.author_id).where(Proposal.id.in_(ids))
     parts = own.cte("parts", recursive=True)
     merged = select(parts.c.whole, Proposal.id, Proposal.author_id).where(
@@ -100,17 +102,17 @@ def _authors(ids: Sequence[int]) -> Select[int, int]:
 
 
 def households(proposal_id: int) -> set[int]:
-    """Who lives with one of its authors."""
+    """Return the ids of people who share a household with one of the proposal's authors."""
     return set(db.session.scalars(*select_housemates(proposal_id)))
 
 
 def apart_from(person_id: int | None) -> ColumnElement[bool]:
-    """Of a `Proposal`: they did not enter it, and neither they nor their household wrote it or a part merged in."""
+    """Build the SQL condition that the person has no conflict of interest in a `Proposal`."""
     return Proposal.id.not_in(select_written(person_id)) & Proposal.entered_by.is_distinct_from(person_id)
 
 
 def refused(place_id: int) -> Sequence[Proposal]:
-    """Proposals of a community the sub-district refused; not those that the council voted to leave so."""
+    """Return a community's refused proposals, except those the council decided not to refer to the district."""
     left = exists().where(
         JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.not_ask_district"
     )
@@ -121,7 +123,7 @@ def refused(place_id: int) -> Sequence[Proposal]:
 
 @unpacks_until("state")
 class Line(NamedTuple):
-    """One row of the list."""
+    """One row of a cycle's proposal list."""
 
     number: int
     code: str
@@ -135,18 +137,19 @@ class Line(NamedTuple):
 
 
 def newest_and_stopped(person_id: int, most: int = 10) -> Sequence[tuple[Proposal, bool]]:
-    """The same, each with whether it is an urgent order that an objection stopped."""
+    """Return a person's newest proposals, each with whether it is an urgent order stopped by an objection."""
     return [(row[0], bool(row[1])) for row in db.session.execute(*_newest_of(person_id, most))]
 
 
 @built_once
 def _newest_of(person_id: int, most: int) -> Executable:
+    """Build the query for a person's newest proposals with their stopped flag."""
     query = select(Proposal, STOPPED).where(Proposal.author_id == person_id)
     return query.order_by(Proposal.id.desc()).limit(most)
 
 
 def submitted_from(draft_code: str, person_id: int) -> str | None:
-    """The number that somebody's draft got when it was submitted; None when it was not, or is not theirs."""
+    """Return the public code that a person's draft received on submission; None if unsubmitted or not theirs."""
     theirs = select(Proposal.id).where(or_(Proposal.author_id == person_id, Proposal.entered_by == person_id))
     query = (
         select(SubjectRow.code)
@@ -163,7 +166,9 @@ def submitted_from(draft_code: str, person_id: int) -> str | None:
 def listing(
     cycle_id: int, states: Sequence[str], kind: str, words: str, after: int, limit: int
 ) -> list[Line]:
-    """A cycle's submitted proposals by number, after one: one statement."""
+    """Return a page of a cycle's submitted proposals numbered above `after`, filtered by states, kind and title or
+    code.
+    """
     query, given = _listing(cycle_id, after, limit)
     if states:
         query = query.where(Proposal.state.in_(states))
@@ -177,6 +182,7 @@ def listing(
 
 @built_once
 def _listing(cycle_id: int, after: int, limit: int) -> Select[*tuple[Any, ...]]:
+    """Build the unfiltered query for one page of a cycle's proposal list."""
     shown = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
     return (
         select(ProposalNumber.number, SubjectRow.code, *shown, photos.first(Proposal.id))
@@ -191,7 +197,7 @@ def _listing(cycle_id: int, after: int, limit: int) -> Select[*tuple[Any, ...]]:
 
 @unpacks_until("seconded")
 class ProposalPage(NamedTuple):
-    """Everything of a proposal that its own page shows first."""
+    """A proposal with the related data that its page needs."""
 
     proposal: Proposal
     version: ProposalVersion | None
@@ -206,38 +212,42 @@ class ProposalPage(NamedTuple):
     merged_into: str | None
     carried_from: str | None
     copied_from: str | None
-    """The past project whose words it began with."""
+    """The code of the past project it was copied from."""
     d1_ends: datetime | None
     owed: bool
     seconded: bool
     has_photos: bool = False
     reported_as: str | None = None
-    """The matter that it was made of."""
+    """The code of the service request it was made from."""
     carried_to: str | None = None
     let_go: datetime | None = None
-    """Of a selected one: when its D3 let it go."""
+    """If selected: when the D3 notice released it."""
     calendar: int | None = None
-    """The edition in force, by which its deadline is counted."""
+    """The current calendar edition, for computing deadlines."""
     stands_aside: bool = False
-    """Whether who was named as its judge has an interest in it."""
+    """Whether the person `judge_id` has a conflict of interest."""
     extended: str | None = None
-    """Of one that may wait for a new text, or is refused: `lost_days.newest`."""
+    """The facts of its latest deadline extension (`lost_days.newest`)."""
     counted: bool | None = None
-    """Of a deferred one: whether its cycle's vote is counted."""
+    """If deferred: whether its cycle's vote is counted."""
     carry_until: datetime | None = None
     deferral: str | None = None
     """The facts of its newest deferral."""
     office_asks_by: datetime | None = None
-    """Of a refused one: `due_queries.asking_limit`."""
+    """If refused: `due_queries.asking_limit`."""
     objected: str | None = None
     d2_let_go: bool | None = None
-    """Of a deferred one: `deferral_queries.objected` and `let_go`."""
+    """If deferred: `deferral_queries.let_go`; `objected` holds `deferral_queries.objected`."""
     was_down: bool | None = None
-    """Of one that is screened out: whether an outage is not accounted for in a D1 of its cycle."""
+    """If screened out: whether a D1 notice of its cycle has an outage not yet compensated."""
 
 
 def load_proposal_page(code: str, entry_id: int = 0, judge_id: int = 0) -> ProposalPage:
-    """A proposal with all that belongs to it; refused (404) when there is none. One statement."""
+    """Load a proposal and its related data in one query. Raises `Refused` (404) if there is none.
+
+    `entry_id` is the viewer's roll entry, for `seconded`; `judge_id` is a person to check for a conflict of
+    interest.
+    """
     row = require_found(
         db.session.execute(*_sheet(code, entry_id, judge_id, judged=bool(judge_id))).first(),
         rules.NO_PROPOSAL,
@@ -247,6 +257,7 @@ def load_proposal_page(code: str, entry_id: int = 0, judge_id: int = 0) -> Propo
 
 @built_once
 def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*tuple[Any, ...]]:
+    """Build the query that selects every field of `ProposalPage`."""
     into, carried, copied, named = (aliased(SubjectRow) for _ in range(4))
     newest = select(func.max(Decision.id)).where(Decision.proposal_id == Proposal.id)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
@@ -308,7 +319,7 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
 
 
 class Past(NamedTuple):
-    """One step of a life as stored: a journal act, or a notice."""
+    """One event in a proposal's history: an audit action or a notice."""
 
     at: datetime
     act: str
@@ -316,16 +327,17 @@ class Past(NamedTuple):
 
 
 _IN_ITS_PLACE = '"by_office":true'
-"""In a step's facts. Nothing typed reads so: in JSON a quote within a text is escaped, and only a key has the colon."""
+"""Marks audit facts of a decision by the sub-district. User text cannot match it, since JSON escapes its quotes."""
 
 
 def past(proposal_id: int) -> list[Past]:
-    """The steps and the notices of a proposal, oldest first; of one instant, the steps as taken: one statement."""
+    """Return a proposal's steps and notices in chronological order."""
     return [Past(row[0], row[1], row[2]) for row in db.session.execute(*_past(proposal_id))]
 
 
 @built_once
 def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
+    """Build the union query of a proposal's audit steps and notices, in chronological order."""
     unvoted = (JournalEntry.act == "proposal.not_fund") & ~JournalEntry.facts.contains('"round"')
     in_its_place = JournalEntry.facts.contains(_IN_ITS_PLACE, autoescape=True)
     acts = select(
@@ -350,7 +362,7 @@ def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
 
 
 def decided_by_office(ids: Sequence[int]) -> set[int]:
-    """Those on which, the last time, the sub-district decided in the council's place: one statement."""
+    """Return the ids of those proposals whose latest decision the sub-district made in the council's place."""
     query = select(JournalEntry.subject_id, JournalEntry.facts).order_by(JournalEntry.id)
     query = query.where(JournalEntry.subject_id.in_(ids), JournalEntry.subject_kind == "proposal")
     last = {row[0]: row[1] for row in db.session.execute(query.where(JournalEntry.act.in_(DECIDING)))}
@@ -358,7 +370,10 @@ def decided_by_office(ids: Sequence[int]) -> set[int]:
 
 
 def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, ProposalVersion | None]:
-    """A version and the one before it: one statement."""
+    """Return a proposal's version `number` and its predecessor, or None for that.
+
+    Raises `Refused` (404) if it is missing.
+    """
     query = select(ProposalVersion).where(
         ProposalVersion.proposal_id == proposal_id, ProposalVersion.number.in_((number, number - 1))
     )
@@ -367,7 +382,7 @@ def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, Propos
 
 
 def next_cycle(place_id: int, after_year: int) -> Cycle | None:
-    """The community's open cycle of a later year."""
+    """Return the community's earliest open cycle after `after_year`, or None."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     query = query.where(SubjectRow.place_id == place_id, Cycle.year > after_year, Cycle.state == "open")
     return db.session.scalar(query.order_by(Cycle.year).limit(1))

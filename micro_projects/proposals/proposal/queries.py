@@ -1,4 +1,4 @@
-"""Reading proposals for acts, the clock and other packages; the pages' own reads are in page_queries."""
+"""Proposal queries for actions, scheduled jobs and other packages. Page queries are in `page_queries`."""
 
 from __future__ import annotations
 
@@ -38,33 +38,35 @@ from micro_projects.proposals.proposal.seconding_queries import seconding_entrie
 
 
 def by_code(code: str) -> Proposal:
-    """The proposal people call `code`; refused (404) when there is none."""
+    """Return the proposal with this code. Raises `Refused` (404) if there is none."""
     return require_found(find(code), rules.NO_PROPOSAL)
 
 
 def find(code: str) -> Proposal | None:
-    """The same, if there is one."""
+    """Return the proposal with this code, or None."""
     return db.session.scalar(*_select_find(code))
 
 
 @built_once
 def _select_find(code: str) -> Select[Proposal]:
+    """Build the query for the proposal with this code."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     return query.where(SubjectRow.kind == "proposal", SubjectRow.code == code)
 
 
 def by_id(proposal_id: int) -> Proposal:
-    """The proposal of a subject's id."""
+    """Return the proposal with this id, which must exist."""
     return db.session.get_one(Proposal, proposal_id)
 
 
 def titles(codes: Sequence[str]) -> dict[str, str]:
-    """What proposals are called, by code."""
+    """Return proposal titles by code."""
     return {row[0]: row[1] for row in db.session.execute(*_select_titles(codes))}
 
 
 @built_once
 def _select_titles(codes: Sequence[str]) -> Select[str, str]:
+    """Build the query for (code, title) of these proposals."""
     return (
         select(SubjectRow.code, Proposal.title)
         .join(Proposal, Proposal.id == SubjectRow.id)
@@ -73,23 +75,24 @@ def _select_titles(codes: Sequence[str]) -> Select[str, str]:
 
 
 def by_ids(ids: Sequence[int]) -> Sequence[Proposal]:
-    """Several, by number."""
+    """Return the proposals with these ids, ordered by number."""
     return db.session.scalars(*_by_ids(ids)).all()
 
 
 @built_once
 def _by_ids(ids: Sequence[int]) -> Select[Proposal]:
+    """Build the query for the proposals with these ids."""
     return select(Proposal).where(Proposal.id.in_(ids)).order_by(Proposal.number, Proposal.id)
 
 
 def cycle_of(proposal: Proposal) -> Cycle:
-    """The cycle a proposal belongs to."""
+    """Return the cycle that a proposal belongs to."""
     assert proposal.cycle_id is not None
     return cycles.by_id(proposal.cycle_id)
 
 
 def of_cycle(cycle_id: int, states: Sequence[str] = ()) -> Sequence[Proposal]:
-    """A cycle's submitted proposals, by number; only those in `states` when given."""
+    """Return a cycle's submitted proposals by number or, if `states` is given, all those in these states."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "proposal")
     query = query.where(Proposal.state.in_(states) if states else Proposal.submitted_at.is_not(None))
@@ -97,26 +100,27 @@ def of_cycle(cycle_id: int, states: Sequence[str] = ()) -> Sequence[Proposal]:
 
 
 def received(cycle_id: int) -> list[Proposal]:
-    """`of_cycle` without what the sub-district ordered as urgent: nobody proposed that."""
+    """Return a cycle's submitted proposals, excluding urgent orders."""
     ordered = select(NoticeSubject.subject_id).join(Notice, Notice.id == NoticeSubject.notice_id)
     ids = set(db.session.scalars(ordered.where(Notice.cycle_id == cycle_id, Notice.kind == "E8")))
     return [one for one in of_cycle(cycle_id) if one.id not in ids]
 
 
 def urgent(place_id: int) -> Sequence[Proposal]:
-    """A community's urgent projects that wait for its council."""
+    """Return a community's urgent projects that await ratification by the council."""
     return db.session.scalars(*_urgent(place_id)).all()
 
 
 @built_once
 def _urgent(place_id: int) -> Executable:
+    """Build the query for a community's urgent proposals awaiting ratification."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, Proposal.state == "urgent")
     return query.order_by(Proposal.id)
 
 
 def urgent_on_notice(cycle_id: int) -> Sequence[Proposal]:
-    """A cycle's urgent orders whose project is not born yet."""
+    """Return a cycle's urgent orders that are still held by their notice (E8)."""
     urgent = [one.id for one in of_cycle(cycle_id, ("urgent",))]
     if not urgent:
         return []
@@ -125,26 +129,27 @@ def urgent_on_notice(cycle_id: int) -> Sequence[Proposal]:
 
 
 def states(cycle_id: int) -> set[str]:
-    """The states a cycle's submitted proposals are in."""
+    """Return the distinct states of a cycle's submitted proposals."""
     return set(db.session.scalars(*_states(cycle_id)))
 
 
 @built_once
 def _states(cycle_id: int) -> Select[str]:
+    """Build the query for the distinct states of a cycle's submitted proposals."""
     query = select(Proposal.state).join(SubjectRow, SubjectRow.id == Proposal.id).distinct()
     query = query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "proposal")
     return query.where(Proposal.submitted_at.is_not(None))
 
 
 def drafts_of(author_id: int, cycle_id: int) -> int:
-    """How many open drafts somebody has in a cycle."""
+    """Count an author's open drafts in a cycle."""
     query = select(func.count()).select_from(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.author_id == author_id)
     return db.session.scalar(query.where(Proposal.state == "draft")) or 0
 
 
 def submitted_by(author_id: int, cycle_id: int) -> int:
-    """How many proposals somebody submitted in a cycle, withdrawn ones not counted."""
+    """Count the proposals an author submitted in a cycle, excluding withdrawn ones."""
     query = select(func.count()).select_from(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.cycle_id == cycle_id, Proposal.author_id == author_id)
     query = query.where(Proposal.submitted_at.is_not(None), Proposal.state != "withdrawn")
@@ -152,23 +157,23 @@ def submitted_by(author_id: int, cycle_id: int) -> int:
 
 
 def next_number(cycle_id: int) -> int:
-    """The number the next submitted proposal of a cycle gets, from 1."""
+    """Return the number for the cycle's next submitted proposal, starting at 1."""
     query = select(func.max(ProposalNumber.number)).where(ProposalNumber.cycle_id == cycle_id)
     return (db.session.scalar(query) or 0) + 1
 
 
 def draft(proposal_id: int) -> ProposalDraft:
-    """The words of a draft."""
+    """Return the draft text row of a proposal, which must exist."""
     return db.session.get_one(ProposalDraft, proposal_id)
 
 
 def version(proposal_id: int, number: int) -> ProposalVersion:
-    """One frozen text; refused (404) when there is none of that number."""
+    """Return one text version of a proposal. Raises `Refused` (404) if there is none."""
     return require_found(db.session.get(ProposalVersion, (proposal_id, number)), rules.NO_PROPOSAL)
 
 
 def versions(ids: Sequence[int]) -> dict[int, ProposalVersion]:
-    """The texts in force of several proposals, one statement."""
+    """Return the current text versions of these proposals, by proposal id."""
     if not ids:
         return {}
     return {v.proposal_id: v for v in db.session.scalars(*_versions(ids))}
@@ -176,27 +181,29 @@ def versions(ids: Sequence[int]) -> dict[int, ProposalVersion]:
 
 @built_once
 def _versions(ids: Sequence[int]) -> Select[ProposalVersion]:
+    """Build the query for the current versions of these proposals."""
     query = select(ProposalVersion).join(Proposal, Proposal.id == ProposalVersion.proposal_id)
     return query.where(Proposal.id.in_(ids), ProposalVersion.number == Proposal.version)
 
 
 def text_of(version: ProposalVersion | ProposalDraft) -> rules.Text:
-    """The words as a value."""
+    """Return the text of a version or draft as a `Text`."""
     return version.words
 
 
 def text_hash(proposal_id: int, version_number: int) -> bytes:
-    """The hash of one version's text (invariant 3)."""
+    """Return the hash of one version's text (invariant 3)."""
     return version(proposal_id, version_number).text_hash
 
 
 def hash_in_notice(proposal_id: int, kind: str) -> bytes | None:
-    """The hash of the text that the notice of `kind` in force shows for a proposal."""
+    """Return the hash of the proposal text shown in its latest notice of `kind`, or None."""
     return db.session.scalars(*_hash_in_notice(proposal_id, kind)).first()
 
 
 @built_once
 def _hash_in_notice(proposal_id: int, kind: str) -> Select[bytes]:
+    """Build the query for a proposal's text hash in its latest notice of `kind`."""
     query = select(DisclosedText.text_hash).where(
         DisclosedText.proposal_id == proposal_id, DisclosedText.kind == kind
     )
@@ -204,7 +211,7 @@ def _hash_in_notice(proposal_id: int, kind: str) -> Select[bytes]:
 
 
 def entry(code: str, place_id: int) -> RollEntry:
-    """The entry in force of that code on a community's roll; refused when there is none."""
+    """Return the active roll entry with this code in a community. Raises `Refused` if there is none."""
     query = select(RollEntry).where(
         RollEntry.code == code, RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
     )
@@ -212,12 +219,15 @@ def entry(code: str, place_id: int) -> RollEntry:
 
 
 def entry_typed(typed: str, place_id: int) -> RollEntry:
-    """The entry a worker means: by the roll's code, a national id or a phone number; refused unless there is one."""
+    """Return the roll entry matching a typed roll code, national ID or phone number.
+
+    Raises `Refused` if there is none.
+    """
     return search.by_number(place_id, typed) or entry(typed, place_id)
 
 
 def entry_of(person_id: int, place_id: int) -> RollEntry | None:
-    """A person's entry in force on a community's roll."""
+    """Return a person's active entry on a community's roll, or None."""
     query = select(RollEntry).where(
         RollEntry.person_id == person_id, RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
     )
@@ -225,17 +235,17 @@ def entry_of(person_id: int, place_id: int) -> RollEntry | None:
 
 
 def screening(proposal_id: int) -> Screening | None:
-    """A proposal's screening, once prepared or decided."""
+    """Return a proposal's screening record, or None if screening has not started."""
     return db.session.scalar(select(Screening).where(Screening.proposal_id == proposal_id))
 
 
 def appeal(proposal_id: int) -> ScreeningAppeal | None:
-    """The one appeal against being screened out."""
+    """Return a proposal's appeal against screening, or None."""
     return db.session.get(ScreeningAppeal, proposal_id)
 
 
 def appeal_until(proposal: Proposal) -> datetime | None:
-    """Until when the council has to decide the appeal against its screening; None when none waits."""
+    """Return the council's deadline for deciding the proposal's appeal, or None if no appeal is pending."""
     row = appeal(proposal.id)
     if row is None or row.decided_at is not None:
         return None
@@ -243,12 +253,13 @@ def appeal_until(proposal: Proposal) -> datetime | None:
 
 
 def appeals_waiting(place_id: int) -> Sequence[tuple[Proposal, ScreeningAppeal]]:
-    """Appeals the council has not decided, oldest first."""
+    """Return a community's undecided screening appeals with their proposals, oldest first."""
     return [(r[0], r[1]) for r in db.session.execute(*_appeals_waiting(place_id))]
 
 
 @built_once
 def _appeals_waiting(place_id: int) -> Executable:
+    """Build the query for a community's undecided screening appeals."""
     query = (
         select(Proposal, ScreeningAppeal)
         .join(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
@@ -260,7 +271,7 @@ def _appeals_waiting(place_id: int) -> Executable:
 
 
 def appeal_open(cycle_id: int) -> bool:
-    """Whether an appeal of a cycle waits for the council."""
+    """Return whether the cycle has an undecided appeal against screening."""
     query = (
         select(ScreeningAppeal.proposal_id)
         .join(SubjectRow, SubjectRow.id == ScreeningAppeal.proposal_id)
@@ -270,63 +281,64 @@ def appeal_open(cycle_id: int) -> bool:
 
 
 def first_notice(cycle_id: int, kind: str) -> Notice | None:
-    """A cycle's first notice of a kind."""
+    """Return a cycle's first notice of `kind`, or None."""
     query = select(Notice).where(Notice.cycle_id == cycle_id, Notice.kind == kind)
     return db.session.scalar(query.order_by(Notice.id).limit(1))
 
 
 def pending_reruns(proposal_id: int) -> Sequence[Rerun]:
-    """What upheld objections still ask for."""
+    """Return the unmet demands for a new text version that the proposal can still satisfy."""
     return db.session.scalars(*_pending_reruns(proposal_id)).all()
 
 
 @built_once
 def _pending_reruns(proposal_id: int) -> Select[Rerun]:
+    """Build the query for a proposal's unmet demands for a new version."""
     query = select(Rerun).where(Rerun.proposal_id == proposal_id, Rerun.settled_at.is_(None))
     query = query.join(Proposal, Proposal.id == Rerun.proposal_id).where(Proposal.state.in_(rules.MAY_OWE))
     return query.order_by(Rerun.id)
 
 
 def rerun(rerun_id: int) -> Rerun:
-    """One new version owed."""
+    """Return the demand for a new text version with this id."""
     return db.session.get_one(Rerun, rerun_id)
 
 
 def rerun_until(owed: Rerun) -> datetime:
-    """24:00 of the last working day on which its author may write it."""
+    """Return the author's deadline for writing a demanded new version, including outage extensions."""
     return lost_days.end_of(owed.proposal_id, places.due_after(owed.at, rules.RERUN_DAYS))
 
 
 def rerun_pending(proposal_id: int) -> bool:
-    """Whether a new version is still owed after an upheld objection."""
+    """Return whether the author still has to write a new version after an upheld objection."""
     return bool(pending_reruns(proposal_id))
 
 
 def never_rewritten(proposal_id: int) -> bool:
-    """Whether an upheld objection asked for a new version that did not come, in whatever state it is now."""
+    """Return whether a demand for a new version was never met, whatever the proposal's state."""
     owed = exists().where(Rerun.proposal_id == proposal_id, Rerun.settled_at.is_(None))
     return bool(db.session.scalar(select(owed)))
 
 
 def seconding_until(cycle: Cycle) -> datetime:
-    """Until when one may second in a cycle: working days after its window closes (P3)."""
+    """Return the deadline for seconding in a cycle, some working days after its proposal period ends (P3)."""
     ends = cycles.phases(cycle.id)["proposing"].ends_at
     assert ends is not None
     return places.due_after(rules.window_last(ends), cycle.pack.seconding_days)
 
 
 def screening_until(proposal: Proposal, cycle: Cycle) -> datetime:
-    """Until when the officer alone may screen (P4)."""
+    """Return the officer's screening deadline, after which the district may also screen (P4)."""
     return places.due_after(proposal.state_since, cycle.pack.screening_days)
 
 
 def done_keys(job: str) -> set[str]:
-    """What the clock did of a kind of work already."""
+    """Return the keys of the items that scheduled job `job` has completed."""
     return set(db.session.scalars(select(DueWork.key).where(DueWork.job == job)))
 
 
 def was_deferred(proposal: Proposal) -> bool:
-    """Whether a proposal is deferred, or was when its cycle ended."""
+    """Return whether a proposal is deferred, or was when its cycle ended."""
     if proposal.state == "deferred":
         return True
     if proposal.state != "lapsed":
@@ -338,17 +350,17 @@ def was_deferred(proposal: Proposal) -> bool:
 
 
 def carried_to(proposal_id: int) -> Proposal | None:
-    """The proposal of a later cycle that continues this one."""
+    """Return the proposal of a later cycle that this one was carried into, or None."""
     return db.session.scalar(select(Proposal).where(Proposal.carried_from_id == proposal_id).limit(1))
 
 
 def waits_to_be_carried(proposal: Proposal) -> bool:
-    """Whether it was deferred, and no later cycle continues it yet."""
+    """Return whether the proposal was deferred and has not been carried over yet."""
     return was_deferred(proposal) and carried_to(proposal.id) is None
 
 
 def may_yet_be_carried(proposal: Proposal, now: datetime) -> bool:
-    """The same, and the next cycle's time to propose is not over."""
+    """Return whether a deferred proposal can still be carried over, because the next proposal period has not ended."""
     if not waits_to_be_carried(proposal):
         return False
     until = db.session.scalar(select(carry_until(proposal.place_id, cycle_of(proposal).year)))
@@ -356,7 +368,9 @@ def may_yet_be_carried(proposal: Proposal, now: datetime) -> bool:
 
 
 def carry_until(place_id: Any, year: Any) -> ScalarSelect[datetime | None]:
-    """When the time to propose ends in a community's next cycle after a year; NULL before that is open."""
+    """Build a subquery for the end of the proposal period of a community's first cycle after `year`; NULL until one
+    opens.
+    """
     later, its, phase = get_alias(Cycle, "carry"), get_alias(SubjectRow, "carry"), get_alias(Phase, "carry")
     query = select(func.min(phase.ends_at)).where(phase.cycle_id == later.id, phase.name == "proposing")
     query = query.where(its.id == later.id, its.place_id == place_id, later.year > year)

@@ -1,4 +1,4 @@
-"""What may be proposed, seconded, screened, decided, and until when (P1–P5, P14): pure."""
+"""Pure rules and errors for proposing, seconding, screening and approval (P1–P5, P14)."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from micro_projects.proposals.proposal.text_fields import Text as Text
 SURVEY_ANSWERS = 50
 """Answers a needs survey must have when an organisation proposes a service (P2)."""
 DRAFTS = 10
-"""Open drafts per person and cycle: a limit against mistakes, not against ideas."""
+"""Maximum number of open drafts per person and cycle."""
 
 NO_PROPOSAL = Refusal(
     "no_proposal", N_("没有这件提案，或者它还是别人的草稿。"), N_("请从社区的提案列表查找。"), 404
@@ -30,7 +30,7 @@ SUBMITTED_ALREADY = Refusal(
     N_("请返回上一页抄下刚才写的，再到“待办”打开这件提案。"),
 )
 GONE = ("withdrawn", "merged")
-"""No forum and no conversation begins about such a proposal."""
+"""States in which no forum or conversation can be started about a proposal."""
 IS_GONE = Refusal(
     "proposal_gone",
     N_("这件提案已经撤回，或者并入了别的提案。"),
@@ -162,29 +162,29 @@ RERUN_DAYS = 10
 
 
 def complete(words: Text, kinds: Iterable[str]) -> bool:
-    """Whether every field of P2 is filled."""
+    """Return whether the text has all required fields, a valid kind and a positive estimate (P2)."""
     return (
         all(getattr(words, name) for name in NEEDED) and words.kind in set(kinds) and words.estimate.fen > 0
     )
 
 
 def survey_missing(organisation: str, kind: str, answers: int | None) -> bool:
-    """Whether a service proposed by an organisation lacks its needs survey (P2)."""
+    """Return whether a service proposed by an organisation lacks enough survey responses (P2)."""
     return bool(organisation) and kind == "service" and (answers or 0) < SURVEY_ANSWERS
 
 
 def code(community: str, year: int, number: int) -> str:
-    """``FT-LH-2026-001``: SUBDISTRICT-COMMUNITY-YEAR-NNN."""
+    """Return a proposal's public code, such as ``FT-LH-2026-001``."""
     return f"{community}-{year}-{number:03d}"
 
 
 def window_last(ends_at: datetime) -> datetime:
-    """A moment of a half-open window's last day, to count working days from."""
+    """Return the last instant of a period with the exclusive end `ends_at`, for counting working days from."""
     return ends_at - timedelta(microseconds=1)
 
 
 def same_text(hashes: Iterable[bytes | None]) -> bool:
-    """Whether every hash is there and all are one (invariant 3)."""
+    """Return whether the hashes are all present and identical, and there is at least one (invariant 3)."""
     found = list(hashes)
     return len(found) > 0 and None not in found and len(set(found)) == 1
 
@@ -192,11 +192,11 @@ def same_text(hashes: Iterable[bytes | None]) -> bool:
 BEFORE_BALLOT = ("submitted", "seconded", "screened_in", "deliberating", "deferred", "advanced")
 DEFERRALS = ("proposal.defer", "proposal.defer_again")
 UNDER_WAY = ("screened_in", "deliberating", "advanced")
-"""Those of them that a round after a void one may still take up, and that no later cycle carries on."""
+"""States that a repeat round can still take up, and that cannot be carried over."""
 MAY_OWE = ("screened_in", "deliberating", "deferred", "advanced")
 """States in which the new version that an upheld objection asks for can be written."""
 MAY_BE_APPROVED = ("on_ballot", "selected", "not_funded", "refused", "reconsidering")
-"""Past those, with approval still possible: also after a void round, or by the district's review."""
+"""Later states from which approval is still possible, including after a void round or district review."""
 AFTER_BALLOT = ("selected", "not_funded", "approved", "refused", "reconsidering", "refused_finally")
 UNFINISHED = ("on_ballot", "selected", "refused", "reconsidering", "urgent")
 
@@ -222,9 +222,9 @@ def unfinished(
     result: bool = False,
     void: bool = False,
 ) -> bool:
-    """Whether something of a cycle's proposals is not final (C3).
+    """Return whether proposals in these states stop their cycle from ending (C3).
 
-    Once the round is over, those that never reached the ballot no longer hold the cycle: they lapse with it.
+    Once voting is finished, those that never reached the ballot do not count: they lapse with the cycle.
     """
     there = set(states)
     if not disclosed or not appeals_closed or appeal_open or there & set(UNFINISHED):
@@ -233,9 +233,10 @@ def unfinished(
 
 
 def round_over(states: Iterable[str], *, result: bool = False, void: bool = False) -> bool:
-    """Whether a cycle's vote is counted: some are past the ballot, or its `result` is disclosed, and none is on it.
+    """Return whether a cycle's voting is finished, given its proposals' states.
 
-    Where the last round is `void` another can follow, so not while some are under way.
+    None may be on the ballot, and some must be past it or the `result` published. After a `void` round, none may be
+    under way.
     """
     there = set(states)
     if void and there & set(UNDER_WAY):
@@ -244,4 +245,4 @@ def round_over(states: Iterable[str], *, result: bool = False, void: bool = Fals
 
 
 APPEALS_CLOSED = "proposal.close_appeals"
-"""The clock's work that ends the time to appeal against screening: done once per cycle."""
+"""The name of the scheduled job that closes screening appeals, once per cycle."""

@@ -1,4 +1,4 @@
-"""Who has seconded a proposal."""
+"""Queries for who has seconded a proposal."""
 
 from __future__ import annotations
 
@@ -17,39 +17,40 @@ from micro_projects.proposals.proposal.models import (
 
 
 def has_seconded(proposal_id: int, entry_id: int) -> bool:
-    """Whether the resident of a roll entry seconds a proposal already."""
+    """Return whether the resident of a roll entry has seconded the proposal."""
     return bool(seconding(proposal_id, [entry_id]))
 
 
 def seconding(proposal_id: int, entries: Collection[int]) -> set[int]:
-    """Those of these entries whose residents second a proposal already."""
+    """Return those roll entry ids whose residents have seconded the proposal."""
     return set(db.session.scalars(_of_seconders(proposal_id).where(RollEntry.id.in_(entries))))
 
 
 def seconded_by(entry_id: int) -> Exists:
-    """Of a `Proposal` in a query: the resident of this entry seconds it."""
+    """Build the SQL condition that the resident of this roll entry has seconded a `Proposal`."""
     return _of_seconders(Proposal.id).where(RollEntry.id == entry_id).correlate(Proposal).exists()
 
 
 def _of_seconders(proposal_id: int | InstrumentedAttribute[int]) -> Select[int]:
-    """Every entry of those who second it: who left a roll and came back has several."""
+    """Build a query for all roll entry ids of a proposal's supporters; someone who re-enrolled has several."""
     then = get_alias(RollEntry, "seconded_as")
     query = select(RollEntry.id).join(then, then.person_id == RollEntry.person_id)
     return query.join(Second, Second.entry_id == then.id).where(Second.proposal_id == proposal_id)
 
 
 def seconders(proposal_id: int) -> set[int]:
-    """The persons who second a proposal, for letters."""
+    """Return the person ids of a proposal's supporters."""
     return set(db.session.scalars(*_seconders(proposal_id)))
 
 
 @built_once
 def _seconders(proposal_id: int) -> Select[int]:
+    """Build the query for the person ids of a proposal's supporters."""
     query = select(RollEntry.person_id).join(Second, Second.entry_id == RollEntry.id)
     return query.where(Second.proposal_id == proposal_id)
 
 
 def seconding_entries(proposal_id: int, place_id: int) -> list[int]:
-    """The entries in force on the roll of those who second a proposal."""
+    """Return the active roll entry ids of a proposal's supporters in a community."""
     query = _of_seconders(proposal_id).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     return list(dict.fromkeys(db.session.scalars(query.order_by(Second.id))))

@@ -1,4 +1,4 @@
-"""A signed sheet of seconds (附议签名表): everybody on it at once, each as their own second (P3)."""
+"""Entering a paper signature sheet of seconds (附议签名表, P3)."""
 
 from __future__ import annotations
 
@@ -18,7 +18,10 @@ from micro_projects.web.access import permit
 
 
 def second_sheet(by: Actor, proposal: Proposal, entries: Sequence[RollEntry], now: datetime) -> None:
-    """A worker enters who signed; refused whole when one of them may not second. Enough admit it to screening."""
+    """Record a second for each resident on a signature sheet.
+
+    Raises `Refused`, saving nothing, if any may not second.
+    """
     permit(by, "proposal.second", proposal.place_id, proposal.path)
     require(is_worker(by, proposal.path), rules.NOT_AUTHOR)
     cycle = queries.cycle_of(proposal)

@@ -1,4 +1,4 @@
-"""What a page shows beside the rows: the life line, what one may do now, the first sentence."""
+"""Display logic for a proposal's page: timeline, available actions and status sentence."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message, format_mes
 
 
 def attempt(do: Callable[[], object]) -> tuple[list[str], int]:
-    """Do an act; a refusal comes back as lines for the form, with its status, so that nothing typed is lost."""
+    """Call `do` and return (error lines, HTTP status): empty and 200, or those of the `Refused` it raised."""
     try:
         do()
     except Refused as refused:
@@ -66,16 +66,16 @@ def attempt(do: Callable[[], object]) -> tuple[list[str], int]:
 
 
 def said(sentence: Sentence) -> str:
-    """A sentence in the reader's language."""
+    """Translate and format a `Sentence` in the reader's language."""
     return format_message(_(sentence.msgid), sentence.kept(), language())
 
 
 def life(proposal: Any) -> list[dict[str, Any]]:
-    """The whole life at one address: our own steps, the notices, and what higher packages add."""
+    """Return a proposal's timeline entries: its steps, its notices and those added by other packages."""
     later: list[dict[str, Any]] = []
     added: list[tuple[datetime, str, str, str]] = []
     past = page_queries.past(proposal.id)
-    reached = proposal.state not in rules.BEFORE_BALLOT  # before, no round and no project has it in hand
+    reached = proposal.state not in rules.BEFORE_BALLOT  # no round or project has entries before then
     known = reached or any(step.act == "proposal.ballot" for step in past)
     for told in proposal_hooks.collect_proposal_history.emit(proposal.id) if known else ():
         if isinstance(told, dict):
@@ -94,13 +94,14 @@ def life(proposal: Any) -> list[dict[str, Any]]:
 
 
 def state_words(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
-    """What its state is called on its page."""
+    """Return the untranslated label of the proposal's state, adjusted by its timeline `life`."""
     if any(row.get("act") == "proposal.stop" for row in life):
         return STEPS["proposal.stop"]
     return _as_resolved(STATES[proposal.state], life)
 
 
 def _as_resolved(text: str, life: Sequence[dict[str, Any]]) -> str:
+    """Return `text`, or its variant if the timeline shows that the council or sub-district decided."""
     deciding = [row["act"] for row in life if row.get("act", "").startswith(DECIDING)]
     if text in BY_OFFICE and deciding and deciding[-1].endswith(OFFICE):
         return BY_OFFICE[text]
@@ -108,13 +109,13 @@ def _as_resolved(text: str, life: Sequence[dict[str, Any]]) -> str:
 
 
 def told(life: Sequence[dict[str, Any]]) -> dict[str, Any]:
-    """The row of the package that has it in hand now and says, as `now`, how it stands; empty when it is ours."""
+    """Return the timeline entry in which another package supplies the current status as ``now``, or an empty dict."""
     return next((row for row in life if "now" in row), {})
 
 
 @dataclass(frozen=True, slots=True)
 class OpenActs:
-    """What the reader may do here now."""
+    """The actions available to the viewer on a proposal's page."""
 
     second: bool = False
     second_for: bool = False
@@ -132,12 +133,13 @@ class OpenActs:
 
 
 def open_acts(sheet: ProposalPage, actor: Actor | None, until: datetime | None, now: datetime) -> OpenActs:
-    """Which acts stand open for somebody, by role and by rule."""
+    """Return the actions that the actor can take on the proposal now; `until` is the current step's deadline."""
     p = sheet.proposal
     if actor is None:
         return OpenActs()
 
     def can(act: str) -> bool:
+        """Return whether the actor has permission `act` in the proposal's area."""
         return may(actor, act, p.place_id, p.path)
 
     seconding = p.state == "submitted" and until is not None and now < until
@@ -168,12 +170,14 @@ def open_acts(sheet: ProposalPage, actor: Actor | None, until: datetime | None, 
 
 
 def _may_appeal(sheet: ProposalPage, now: datetime) -> bool:
-    """Until the first D1 ends, and while an outage's days are owed to it."""
+    """Return whether an appeal against screening is still possible: until the first D1 ends, including outage
+    extensions.
+    """
     return sheet.d1_ends is None or now < sheet.d1_ends or is_appeal_extended(sheet, now)
 
 
 def is_appeal_extended(sheet: ProposalPage, now: datetime) -> bool:
-    """Whether the stored deadline to appeal has passed but is about to be extended for an outage."""
+    """Return whether the appeal deadline has passed but is about to be extended for an outage."""
     notice = (
         queries.first_notice(sheet.cycle.id, "D1") if sheet.was_down and sheet.cycle.state == "open" else None
     )
@@ -181,7 +185,7 @@ def is_appeal_extended(sheet: ProposalPage, now: datetime) -> bool:
 
 
 def _may_carry(sheet: ProposalPage, now: datetime) -> bool:
-    """Whether the next cycle takes it now."""
+    """Return whether the proposal can be carried into the next cycle now."""
     p = sheet.proposal
     following = page_queries.next_cycle(p.place_id, sheet.cycle.year) if p.number is not None else None
     if following is None or not queries.waits_to_be_carried(p):
@@ -192,13 +196,13 @@ def _may_carry(sheet: ProposalPage, now: datetime) -> bool:
 
 
 def unsent(sheet: ProposalPage, now: datetime) -> bool:
-    """Whether it is a draft that nobody submitted in time."""
+    """Return whether the proposal is a draft that was not submitted in time."""
     p = sheet.proposal
     return p.number is None and p.state in ("draft", "lapsed") and sheet.window_ends <= now
 
 
 def deadline(sheet: ProposalPage) -> datetime | None:
-    """Until when the step of now is open or due, where there is such a day."""
+    """Return the deadline of the proposal's current step, or None if it has none."""
     pack, state = sheet.cycle.pack, sheet.proposal.state
     if state == "submitted":
         start, days = rules.window_last(sheet.window_ends), pack.seconding_days
@@ -214,12 +218,13 @@ def deadline(sheet: ProposalPage) -> datetime | None:
 
 
 def _end(sheet: ProposalPage, start: datetime, days: int) -> datetime:
+    """Return the deadline `days` working days after `start`, or its outage extension if later."""
     until = add_working_days(start, days, places.edition(str(sheet.calendar or 0)))
     return max(until, lost_days.until_in(sheet.extended)) if sheet.extended else until
 
 
 def held_sentence(sheet: ProposalPage, held: Held) -> str:
-    """The first sentence while an objection holds it, or its author owes a new text; empty when nothing does."""
+    """Return the status sentence for a proposal blocked by an objection or a demanded new version; otherwise empty."""
     p = sheet.proposal
     kinds, text = HELD.get(p.state, ("", ""))
     notices = {notice.id for notice in held.notices if notice.kind in kinds.split()}
@@ -237,7 +242,10 @@ def held_sentence(sheet: ProposalPage, held: Held) -> str:
 def first_sentence(
     sheet: ProposalPage, until: datetime | None, now: datetime, life: Sequence[dict[str, Any]] = ()
 ) -> str:
-    """What the reader came to know, in one sentence: as its `life` tells it, where another package has it in hand."""
+    """Return the translated status sentence for the top of a proposal's page.
+
+    A status in `life` from another package takes precedence.
+    """
     usual = ANSWERS_NOW[sheet.proposal.state]
     if (there := told(life)) and there["now"] != _(usual):
         return str(there["now"])

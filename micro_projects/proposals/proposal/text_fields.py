@@ -1,4 +1,4 @@
-"""The words of a proposal, each field declared once: forms, pages, versions, search and disclosure follow it. Pure."""
+"""The text fields of a proposal, declared once for forms, pages, versions, search and notices."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ LONGEST_TEXT = 3000
 
 @dataclass(frozen=True, slots=True)
 class Said:
-    """What people read and write of one field."""
+    """The specification of one proposal text field."""
 
     label: str
     hint: str = ""
@@ -26,9 +26,9 @@ class Said:
     prose: bool = False
     """Several lines, shown under a heading of its own."""
     needed: bool = True
-    """A proposal without it is not submitted."""
+    """Whether submission requires it."""
     own: bool = False
-    """Its author's own sentences: disclosed as a part that can be withheld by itself."""
+    """Whether it is the author's free text, which can be redacted separately."""
 
 
 class Shown(NamedTuple):
@@ -42,7 +42,7 @@ class Shown(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Text:
-    """The words of a proposal as voted on; a draft's may have gaps (empty strings, no estimate)."""
+    """The text of a proposal. In a draft, fields may be empty."""
 
     title: Annotated[str, Said(N_("标题"), N_("一句话说清楚要办什么，最多 40 个字。"), LONGEST_TITLE)]
     problem: Annotated[
@@ -63,35 +63,35 @@ class Text:
     beneficiaries: Annotated[str, Said(N_("哪些人受益"), own=True)]
     kind: str
     estimate: Money
-    # A field that comes later stands below and is empty by default: frozen texts lack it, and keep their hash.
+    # Add new fields below with an empty default, so that existing versions keep their hash.
 
     @classmethod
     def of(cls, row: Any) -> Text:
-        """The words of whatever has these fields: a version, a draft, an offer."""
+        """Build a `Text` from any object with the same attributes, such as a version or draft."""
         return cls(**{one.name: getattr(row, one.name) for one in fields(cls)})
 
     def columns(self) -> dict[str, Any]:
-        """The same, for a row that keeps them."""
+        """Return the fields as a dictionary of column values."""
         return {one.name: getattr(self, one.name) for one in fields(self)}
 
     def clean(self) -> Text:
-        """What is kept: normalised once, because it is hashed."""
+        """Return a normalised and truncated copy, as it is stored and hashed."""
         kept = self.columns()
         for name, about in SAID.items():
             kept[name] = (text.clean_paragraphs if about.prose else text.clean_line)(kept[name])[: about.most]
         return Text(**kept)
 
     def facts(self) -> dict[str, canonical.Value]:
-        """The canonical form that is hashed and disclosed; without a field that came later, while that is empty."""
+        """Return the canonical dictionary that is hashed and published, omitting later-added fields that are empty."""
         kept = {name: value for name, value in self.columns().items() if value or name not in LATER}
         return kept | {"estimate": self.estimate.fen}
 
     def hash(self) -> bytes:
-        """SHA-256 of it: what is voted on (invariant 3)."""
+        """Return the SHA-256 of the canonical text, which identifies what is voted on (invariant 3)."""
         return canonical.sha256_of(self.facts())
 
     def shown(self) -> Iterator[Shown]:
-        """What was written, but the title."""
+        """Yield the non-empty text fields for display, except the title."""
         for name, about in SAID.items():
             if name != "title" and (value := getattr(self, name)):
                 yield Shown(name, about.label, value, about.prose)
@@ -102,7 +102,7 @@ SAID: dict[str, Said] = {
     for name, hint in get_type_hints(Text, include_extras=True).items()
     if hasattr(hint, "__metadata__")
 }
-"""The fields that are written in words, in their order."""
+"""The specifications of the text fields, by name and in order."""
 LATER = frozenset(one.name for one in fields(Text) if one.default == "")
 NEEDED = (*(name for name, about in SAID.items() if about.needed), "kind", "estimate")
-"""What a proposal must say before it is submitted."""
+"""The fields required for submission."""

@@ -1,7 +1,7 @@
-"""What cannot wait for the cycle: ordered out of the urgent reserve, told to everybody, decided by the next session.
+"""Urgent projects, ordered from the urgent reserve and put to the council's next session.
 
-Never a way round the cycle: within the reserve and the cap, always on notice first, and what the council does not
-ratify stands on the home page as that, and lets nothing more be ordered in this cycle.
+They must fit the reserve and the cost cap and always go on notice first. One that the council does not ratify is
+shown on the home page and blocks further urgent orders in the cycle.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ ORDERED = N_(
 
 
 def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, matter: int) -> Proposal:
-    """An urgent project of what `matter` reported; `author`, somebody else, carries it."""
+    """Create and return an urgent proposal for the service request with id `matter`, and post its notice (E8)."""
     permit(by, "proposal.urge", cycle.place_id, cycle.path)
     require(cycle.state == "open", rules.CYCLE_CLOSED)
     words = words.clean()
@@ -64,7 +64,9 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
 
 
 def may_be_ratified(proposal: Proposal, now: datetime) -> bool:
-    """Whether its notice is over and no objection is open; also where its gate cannot open, for want of money."""
+    """Return whether an urgent order's notice has ended with no open objection, even if it could not be released
+    for lack of money.
+    """
     notice, listed = require_found(notices.newest(proposal.id, "E8"), rules.NO_PROPOSAL)
     past_gate = (notice.gate_unconfirmed_at or now) <= now
     over = listed.released_at is not None or (past_gate and not gains_days(notice, now))
@@ -72,7 +74,7 @@ def may_be_ratified(proposal: Proposal, now: datetime) -> bool:
 
 
 def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None:
-    """An objection to E8 was upheld: no project comes of it, whatever the council has said. Once is enough."""
+    """Stop an urgent order after an upheld objection, whatever the council decided. Idempotent."""
     if proposal.state == "urgent":
         transition_proposal(proposal, "stop", by=by, at=now, notice=notice_code)
     elif proposal.state != "withdrawn" and all(e.act != "proposal.stop" for e in history(proposal.ref)):
@@ -81,7 +83,7 @@ def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None
 
 
 def decided(proposal: Proposal, carried: bool, by: Actor, now: datetime) -> None:
-    """The council's motion to ratify was declared, or decided by the sub-district."""
+    """Record whether an urgent project was ratified (`carried`) and notify its author."""
     by_office, told = (
         who_decides(proposal, now),
         notifications.RATIFIED if carried else notifications.NOT_RATIFIED,

@@ -1,6 +1,6 @@
-"""What was withheld of proposals in a notice: no page shows it, and no later notice prints it again.
+"""Apply redactions made in notices to proposal pages and later notices.
 
-A notice is about a whole cycle and a text is carried from version to version, so the words are known by their author.
+Redacted text is matched by author, because a notice covers a whole cycle and text is copied between versions.
 """
 
 from __future__ import annotations
@@ -32,23 +32,23 @@ OWN_WORDS = tuple(name for name, about in SAID.items() if about.own)
 
 
 def redact_version(version: ProposalVersion) -> Text:
-    """A version as a page shows it."""
+    """Return a version's text with redactions applied."""
     return redact_versions([version])[0]
 
 
 def redact_versions(versions: Sequence[ProposalVersion]) -> list[Text]:
-    """The same for several."""
+    """Return the texts of several versions with redactions applied."""
     return [without(one.words, gone) for one, gone in zip(versions, gone_of(versions), strict=True)]
 
 
 def told_with_reason(version: ProposalVersion, screening: Screening | None) -> tuple[Text, str | None]:
-    """A version, and why its proposal was screened as it was, as its page shows them."""
+    """Return a version's text and its screening reason, both with redactions applied."""
     (gone,), reason = gone_of([version]), screening.reason if screening else None
     return without(version.words, gone), WITHHELD if reason and reason in gone else reason
 
 
 def gone_of(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
-    """For each, the withheld words of its author; no statement where its community has withheld nothing of a notice."""
+    """Return, for each version, its author's redacted strings. Runs no query if the community has no redactions."""
     ids = [one.proposal_id for one in versions if one.any_withheld]
     proposals = queries.by_ids(ids) if ids else ()
     places = {place_id: withheld_words(place_id) for place_id in {one.place_id for one in proposals}}
@@ -57,13 +57,13 @@ def gone_of(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
 
 
 def without(text: Text, gone: Collection[str]) -> Text:
-    """A text with `WITHHELD` in the place of these words."""
+    """Return the text with each free-text field found in `gone` replaced by `WITHHELD`."""
     instead: dict[str, Any] = {name: WITHHELD for name in OWN_WORDS if getattr(text, name) in gone}
     return replace(text, **instead) if instead else text
 
 
 def withheld_words(place_id: int, states: Sequence[str] = IN_FORCE) -> dict[int, set[str]]:
-    """By author, the fields and reasons of screening that were withheld from a community's notices."""
+    """Return the proposal fields and screening reasons redacted from a community's notices, by author id."""
     found: dict[int, set[str]] = {}
     withheld = redactions.withheld_in(place_id, NOTICES, states)
     pairs = _words([one for facts, part in withheld for one in _named(facts, {"part": part})])
@@ -75,7 +75,7 @@ def withheld_words(place_id: int, states: Sequence[str] = IN_FORCE) -> dict[int,
 
 
 def _named(facts: Mapping[str, Any], part: Mapping[str, str]) -> Iterator[tuple[str, int, str]]:
-    """Proposal, version and field of the part that a notice's facts refer to. An urgent project's has one text."""
+    """Yield (proposal code, version, field) for each place in a notice's facts that refers to `part`."""
     for one in [{**facts, "text": facts}] if "wish" in facts else facts.get("proposals", ()):
         fields = {**one.get("text", {}), "reason": one.get("reason")}
         for name in (*OWN_WORDS, "reason"):
@@ -84,7 +84,7 @@ def _named(facts: Mapping[str, Any], part: Mapping[str, str]) -> Iterator[tuple[
 
 
 def _words(named: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
-    """Author and words of each: one statement."""
+    """Return (author id, text) for each (proposal code, version, field)."""
     if not named:
         return []
     query = (
@@ -103,7 +103,9 @@ def _words(named: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
 
 
 def _lacking(notice: Notice) -> list[tuple[int, str]]:
-    """Without its facts nothing says whose a withheld part was: the words it showed, as long as one, and not there."""
+    """Infer the redacted (author id, text) pairs of a notice whose facts are gone, from part sizes and the
+    remaining text.
+    """
     sizes, there = redactions.own_words(notice.log_id, notice.log_index)
     texts = _shown(notice)
     screened = [version.proposal_id for _, version in texts] if notice.kind == "D1" else []
@@ -119,7 +121,7 @@ def _lacking(notice: Notice) -> list[tuple[int, str]]:
 
 
 def _shown(notice: Notice) -> list[tuple[int, ProposalVersion]]:
-    """Each text that a notice printed, with its author. The first D1 also has those that did not pass."""
+    """Return (author id, version) for each text a notice printed. The first D1 includes rejected proposals."""
     listed = select(SubjectRow).join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
     subjects = db.session.scalars(listed.where(NoticeSubject.notice_id == notice.id)).all()
     if any(one.kind == "round" for one in subjects):  # a result prints titles alone

@@ -1,4 +1,4 @@
-"""P4: screening — form and the negative list only, never merit — and the one appeal."""
+"""Actions for screening and its appeal (P4). Screening checks form and the negative list, never merit."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from micro_projects.web.access import permit
 
 
 def prepare_screening(by: Actor, proposal: Proposal, ground: str | None, note: str, now: datetime) -> None:
-    """The worker prepares the screening: which ground of the list may apply, or none, and why."""
+    """Save a worker's screening notes and the ground from the negative list that may apply."""
     permit(by, "proposal.prepare_screening", proposal.place_id, proposal.path)
     require(proposal.state == "seconded", WRONG_STATE)
     require(not ground or ground in NEGATIVE_LIST, rules.GROUND_NEEDED)
@@ -39,7 +39,10 @@ def prepare_screening(by: Actor, proposal: Proposal, ground: str | None, note: s
 def screen(
     by: Actor, proposal: Proposal, passed: bool, ground: str | None, reason: str, now: datetime
 ) -> None:
-    """The officer decides (P4); once that is overdue the district may as well."""
+    """Record the screening decision and notify the author (P4).
+
+    The district may decide only once the officer is overdue.
+    """
     permit(by, "proposal.screen", proposal.place_id, proposal.path)
     require(proposal.state == "seconded", WRONG_STATE)
     cycle = queries.cycle_of(proposal)
@@ -59,13 +62,13 @@ def screen(
 
 
 def require_turn(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
-    """The sub-district acts first; the district only once that is overdue."""
+    """Raise `Refused` (403) unless the actor is the sub-district officer or the deadline `until` has passed."""
     officer = by.holds(frozenset({"officer"}), proposal.path)
     require(officer or now >= until, rules.NOT_YET_OVERDUE, until=until)
 
 
 def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
-    """The author appeals to the council, once, until the notice of proposals is over (P4)."""
+    """File the author's single appeal against screening, allowed until the D1 notice ends (P4)."""
     permit(by, "proposal.appeal", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state == "screened_out", WRONG_STATE)
@@ -86,7 +89,10 @@ def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
 
 
 def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
-    """The council's motion on the appeal was declared (P4): readmitted, in a D1 supplement, or not."""
+    """Record the decision on a screening appeal (P4).
+
+    If `carried`, readmit the proposal and supplement any D1 notice.
+    """
     proposal = queries.by_id(proposal_id)
     row = queries.appeal(proposal_id)
     require(row is not None and row.decided_at is None, WRONG_STATE)
@@ -104,6 +110,7 @@ def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) ->
 
 
 def _new(proposal: Proposal) -> Screening:
+    """Add an empty screening record for the proposal to the session and return it."""
     row = Screening(proposal_id=proposal.id)
     db.session.add(row)
     return row

@@ -1,4 +1,4 @@
-"""The clock of an appeal against screening (P4): the council is reminded, and that it is late is disclosed."""
+"""Scheduler actions for screening appeals: reminders and publishing delays (P4)."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ LATE_IN_OFFICE = N_(
 
 
 def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
-    """The convener is told that the council must soon have met about it. The clock."""
+    """Remind the council's moderators that a screening appeal must be decided by `until`."""
     permit(by, "proposal.remind_appeal", proposal.place_id, proposal.path)
     _require_open(proposal)
     journal.write_audit_entry(by, "proposal.remind_appeal", proposal.ref, now, until=until.isoformat())
@@ -35,7 +35,7 @@ def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> Non
 
 
 def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
-    """It was not decided in time: disclosed with who holds it; the author is told. The clock."""
+    """Publish that a screening appeal is overdue, and notify the author and the responsible roles."""
     permit(by, "proposal.note_overdue", proposal.place_id, proposal.path)
     _require_open(proposal)
     require(now >= until, rules.NOT_YET_OVERDUE, until=until)
@@ -57,5 +57,6 @@ def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) 
 
 
 def _require_open(proposal: Proposal) -> None:
+    """Raise `Refused` unless the proposal has an undecided appeal."""
     row = queries.appeal(proposal.id)
     require(row is not None and row.decided_at is None, WRONG_STATE)

@@ -1,4 +1,4 @@
-"""What the clock does about appeals against screening (P4). It decides none."""
+"""Scheduled jobs for screening appeals (P4). They never decide an appeal."""
 
 from __future__ import annotations
 
@@ -17,11 +17,13 @@ from micro_projects.proposals.screening import appeal_actions
 
 REMIND, OVERDUE = "proposal.remind_appeal", "proposal.appeal_overdue"
 REMIND_DAYS = 5
-"""Working days before its time is over that the convener is reminded (our default): a session takes days to call."""
+"""Working days before the deadline at which the moderator is reminded (our default), leaving time to call a
+session.
+"""
 
 
 def near(now: datetime) -> Iterator[Due]:
-    """Appeals whose time will soon be over."""
+    """Yield a job item for each screening appeal whose deadline is near."""
     waiting = due_queries.appeals()
     done, working_days = (queries.done_keys(REMIND), calendar()) if waiting else (set(), None)
     passed_on = due_queries.with_office([one.id for one in waiting])
@@ -34,7 +36,9 @@ def near(now: datetime) -> Iterator[Due]:
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Appeals not decided in time; said once of the council, and once of the sub-district where they went there."""
+    """Yield a job item for each overdue screening appeal: once for the council, and once more if it passes to the
+    sub-district.
+    """
     waiting = due_queries.appeals()
     done = queries.done_keys(OVERDUE) if waiting else set()
     passed_on = due_queries.with_office([one.id for one in waiting])
@@ -46,11 +50,12 @@ def late(now: datetime) -> Iterator[Due]:
 
 
 def _until(one: due_queries.Waiting) -> datetime:
+    """Return the council's deadline for deciding a waiting appeal."""
     return places.due_after(one.since, one.cycle.pack.appeal_council_days)
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Remind of one."""
+    """Send the reminder for the screening appeal named by `due`."""
     proposal = queries.by_id(int(due.key))
     until = queries.appeal_until(proposal)
     require_due(until)
@@ -59,7 +64,7 @@ def remind(due: Due, now: datetime) -> None:
 
 
 def note(due: Due, now: datetime) -> None:
-    """Disclose one."""
+    """Publish that the screening appeal named by `due` is overdue."""
     proposal_id, _, office = due.key.partition(":")
     require_due(bool(office) == bool(due_queries.with_office([int(proposal_id)])))
     appeal_actions.note_overdue(CLOCK_ACTOR, queries.by_id(int(proposal_id)), due.due_at, now)

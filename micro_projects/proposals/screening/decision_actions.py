@@ -1,4 +1,4 @@
-"""P14: the sub-district's decision on what was resolved, and the one question to the district."""
+"""Approval or refusal of selected proposals, and the single referral to the district (P14)."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ MOST_TEXT = 2000
 
 @dataclass(frozen=True, slots=True)
 class Ruling:
-    """What a decision records: the meeting, and on refusing the legal ground."""
+    """The input of an approval decision: its meeting and, for a refusal, the legal ground."""
 
     approved: bool
     meeting_number: str
@@ -62,7 +62,10 @@ class Ruling:
 
 
 def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
-    """P14: approve, or refuse on a named legal ground; the district only once that is overdue."""
+    """Approve a selected proposal or refuse it on a legal ground, and return the decision (P14).
+
+    The district may act only once the officer is overdue.
+    """
     permit(by, "proposal.decide", proposal.place_id, proposal.path)
     require(proposal.state == "selected", WRONG_STATE)
     require(told_queries.is_told(proposal.id, "D3"), NO_NOTICE)
@@ -96,7 +99,10 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
 
 
 def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
-    """The council's motion to ask the district (P14) was declared; lost, the refusal runs out by itself."""
+    """Record the council's vote on referring a refusal to the district (P14).
+
+    If not `carried`, the refusal becomes final at its deadline.
+    """
     proposal = queries.by_id(proposal_id)
     by_office = who_decides(proposal, now)
     if carried:
@@ -115,12 +121,12 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
 
 
 def ask_until(proposal: Proposal) -> datetime:
-    """Until when the council may ask the district."""
+    """Return the council's deadline for referring a refused proposal to the district."""
     return lost_days.end_of(proposal.id, _first_given(proposal))
 
 
 def ask_untils(refused: Sequence[Proposal]) -> dict[int, datetime]:
-    """The same of several, by id: the calendar, each cycle and the days made up are read once."""
+    """Return the referral deadlines of several refused proposals, by id."""
     if not refused:
         return {}
     working_days, of_cycle = places.calendar(), {p.cycle_id: p for p in refused}
@@ -130,18 +136,21 @@ def ask_untils(refused: Sequence[Proposal]) -> dict[int, datetime]:
 
 
 def _first_given(proposal: Proposal) -> datetime:
+    """Return the referral deadline of a refused proposal before any outage extension."""
     return places.due_after(proposal.state_since, queries.cycle_of(proposal).pack.refusal_days)
 
 
 def _conveners(proposal: Proposal, now: datetime) -> list[int]:
+    """Return the person ids of the council moderators for the proposal's community."""
     return [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
 
 
 def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
-    """P14: the district, asked once by the council, approves or refuses finally."""
+    """Record and return the district's final decision on a referred proposal (P14)."""
     permit(by, "proposal.decide_finally", proposal.place_id, proposal.path)
     require(proposal.state == "reconsidering", WRONG_STATE)
-    if db.session.scalar(select(notices.holding("D3", proposal.id))):  # one set aside since holds no review
+    # a notice since set aside does not block
+    if db.session.scalar(select(notices.holding("D3", proposal.id))):
         require_gate(proposal.ref, "D3", now)
     _require_not_held(proposal)
     _require_sound(by, proposal, ruling)
@@ -157,7 +166,9 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
 
 
 def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """Nobody asked the district in time (P14): the refusal is final. Lost days come first. The clock."""
+    """Make a refusal final once its referral deadline has passed, or first extend that deadline after an outage
+    (P14).
+    """
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
     until = ask_until(proposal)
     require(proposal.state == "refused" and now >= until, rules.NOT_YET_OVERDUE, until=until)
@@ -176,7 +187,7 @@ def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def hashes(proposal: Proposal) -> list[bytes | None]:
-    """Every hash of invariant 3: the text in force, D2's, D3's, and the ballot's when there was one."""
+    """Return the text hashes that must match (invariant 3): current version, D2, D3 and the ballot if any."""
     chain = [
         queries.text_hash(proposal.id, proposal.version),
         queries.hash_in_notice(proposal.id, "D2"),
@@ -189,12 +200,15 @@ def hashes(proposal: Proposal) -> list[bytes | None]:
 
 
 def _require_not_held(proposal: Proposal) -> None:
-    """A timely letter against D1 or D2 that was found late holds again: upheld after approval, it would do nothing."""
+    """Raise `Refused` while an objection to D1 or D2 is open; upholding it after approval would have no effect."""
     held = notices.open_objections(proposal.id, "D1") + notices.open_objections(proposal.id, "D2")
     require(held == 0, HELD, open=held)
 
 
 def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
+    """Raise `Refused` unless the ruling is complete, the actor is impartial, the text is unchanged and approval
+    conditions hold.
+    """
     require_no_interest(by, proposal)
     require(ruling.meeting_number.strip(), rules.MEETING_NEEDED)
     require(ruling.approved or ruling.ground in LEGAL_GROUNDS, rules.GROUND_NEEDED)
@@ -205,6 +219,7 @@ def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
 
 
 def _write(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
+    """Insert and return the `Decision` row for a ruling."""
     row = Decision(
         proposal_id=proposal.id,
         by_id=by.id,
@@ -222,6 +237,7 @@ def _write(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
 
 
 def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: datetime) -> None:
+    """Write the public log entry for an approval or refusal."""
     named = {"code": proposal.code, "title": proposal.title, "number": ruling.meeting_number}
     if ruling.approved:
         named["estimate"] = proposal.estimate  # type: ignore[assignment]
@@ -245,6 +261,7 @@ def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: dateti
 def _disclose(
     kind: str, sentence: Sentence, proposal: Proposal, now: datetime, facts: dict[str, object]
 ) -> None:
+    """Write a public log entry of `kind` about a proposal, adding its code to `facts`."""
     disclose_about(
         proposal,
         kind,

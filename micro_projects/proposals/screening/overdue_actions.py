@@ -1,4 +1,4 @@
-"""What the clock notes when an office is late: disclosed with the office that holds it, and it goes up."""
+"""Publishing overdue proposal steps and escalating them to the district."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ OVERDUE = {
 
 
 def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now: datetime) -> None:
-    """Disclose that a step is overdue with whom, and tell those who may act now."""
+    """Publish that the step `what` of a proposal is overdue, and notify the sub-district and district."""
     permit(by, "proposal.note_overdue", proposal.place_id, proposal.path)
     journal.write_audit_entry(by, "proposal.overdue", proposal.ref, now, step=what, until=until.isoformat())
     holders = people.holders(proposal.path, now, ("officer", "district"))

@@ -1,4 +1,4 @@
-"""What offices do: screening (P4), the decision (P14)."""
+"""Staff views for screening (P4) and approval (P14)."""
 
 from __future__ import annotations
 
@@ -31,17 +31,18 @@ from micro_projects.web.preview import publish
 @bp.get("/proposals/<code>/screening")
 @allow("proposal.screening")
 def screening(code: str) -> Any:
-    """The text, what the worker prepared, and the forms of those who may act."""
+    """Show a proposal's screening page with the forms available to the user."""
     return _screening_page(code, PrepareForm(), ScreenForm())
 
 
 @bp.post("/proposals/<code>/screening/prepare")
 @allow("proposal.prepare_screening")
 def prepare(code: str) -> Any:
-    """The worker's preparation."""
+    """Save a worker's screening notes."""
     form, proposal = PrepareForm(), queries.by_code(code)
 
     def do(at: datetime) -> None:
+        """Save the screening notes unless the text changed since the page was loaded."""
         require_unchanged(proposal.version)
         screening_actions.prepare_screening(get_actor(), proposal, form.ground.data, form.note.data, at)
 
@@ -56,10 +57,11 @@ def prepare(code: str) -> Any:
 @bp.post("/proposals/<code>/screening")
 @allow("proposal.screen")
 def screen(code: str) -> Any:
-    """The officer's decision (P4)."""
+    """Submit the officer's screening decision (P4)."""
     form, proposal = ScreenForm(), queries.by_code(code)
 
     def do(at: datetime) -> None:
+        """Record the screening decision unless the text changed since the page was loaded."""
         require_unchanged(proposal.version)
         passed = form.passed.data == "yes"
         screening_actions.screen(get_actor(), proposal, passed, form.ground.data, form.reason.data, at)
@@ -76,6 +78,7 @@ def screen(code: str) -> Any:
 
 
 def _screening_page(code: str, preparing: Any, deciding: Any, extra: Any = ()) -> str:
+    """Render the screening page with whichever of the two forms the user may submit."""
     sheet = page_queries.load_proposal_page(code, judge_id=get_actor().id)
     p, aside = sheet.proposal, sheet.stands_aside
     require(may(get_actor(), "proposal.screening", p.place_id, p.path), NOT_ALLOWED)
@@ -98,20 +101,21 @@ def _screening_page(code: str, preparing: Any, deciding: Any, extra: Any = ()) -
 @bp.get("/proposals/<code>/decision")
 @allow("proposal.decide")
 def decision(code: str) -> Any:
-    """What is decided on, what still blocks it, and the form (P14)."""
+    """Show the approval form for a selected proposal and anything that blocks it (P14)."""
     return _decision_page(code, DecisionForm())
 
 
 @bp.post("/proposals/<code>/decision")
 @allow("proposal.decide")
 def decide(code: str) -> Any:
-    """Approve or refuse what was resolved (P14)."""
+    """Approve or refuse a selected proposal (P14)."""
     form, proposal = DecisionForm(), queries.by_code(code)
     between(form.meeting_on, proposal.state_since, now())
     final = proposal.state == "reconsidering"
     take = decision_actions.decide_finally if final else decision_actions.decide
 
     def do(at: datetime) -> None:
+        """Store the attached document and record the decision."""
         kept = _keep(form, proposal, at)
         take(get_actor(), proposal, _ruling(form, kept), at)
 
@@ -125,6 +129,7 @@ def decide(code: str) -> Any:
 
 
 def _ruling(form: DecisionForm, file_id: int | None) -> Ruling:
+    """Build a `Ruling` from the decision form."""
     return Ruling(
         form.approved.data == "yes",
         form.meeting_number.data,
@@ -136,6 +141,7 @@ def _ruling(form: DecisionForm, file_id: int | None) -> Ruling:
 
 
 def _keep(form: DecisionForm, proposal: Any, at: Any) -> int | None:
+    """Store the uploaded decision document privately and return its file id, or None without one."""
     prepared = form.document.prepared
     if prepared is None:
         return None
@@ -146,6 +152,7 @@ def _keep(form: DecisionForm, proposal: Any, at: Any) -> int | None:
 
 
 def _decision_page(code: str, form: Any, extra: Any = ()) -> str:
+    """Render the approval form. Raises `Refused` without permission or with a conflict of interest."""
     sheet = page_queries.load_proposal_page(code)
     p = sheet.proposal
     act_name = "proposal.decide_finally" if p.state == "reconsidering" else "proposal.decide"

@@ -1,1 +1,4 @@
-"""Finding proposals like the one being typed."""
+"""Search for proposals similar to one being written.
+
+Owns the term index and the ranking. Start with `rules.py`.
+"""

@@ -1,4 +1,4 @@
-"""Keeping the words by which similar proposals are found."""
+"""Maintenance of the similar-proposal index."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from micro_projects.proposals.similar.models import SimilarTerm
 
 
 def index(proposal: Proposal, title: str, problem: str) -> None:
-    """A proposal is found by the words of its new version, within the act that writes it."""
+    """Replace a proposal's terms in the similarity index with those of its new title and problem."""
     db.session.execute(delete(SimilarTerm).where(SimilarTerm.proposal_id == proposal.id))
     rows = rows_of(proposal.id, proposal.place_id, title, problem)
     if rows:
@@ -19,7 +19,7 @@ def index(proposal: Proposal, title: str, problem: str) -> None:
 
 
 def rows_of(proposal_id: int, place_id: int, title: str, problem: str) -> list[dict[str, int | str]]:
-    """The rows of one proposal."""
+    """Return the similarity index rows for one proposal's text."""
     return [
         {"place_id": place_id, "term": term, "proposal_id": proposal_id}
         for term in similar_rules.weights(title, problem)
@@ -27,7 +27,10 @@ def rows_of(proposal_id: int, place_id: int, title: str, problem: str) -> list[d
 
 
 def index_all() -> int:
-    """Write the words of every proposal anew; how many proposals. For an application older than the table."""
+    """Rebuild the similarity index for every proposal and return their number.
+
+    Needed for data older than the index.
+    """
     query = select(Proposal, ProposalVersion).join(
         ProposalVersion,
         (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),

@@ -1,4 +1,4 @@
-"""By which words a proposal is found while a similar one is typed: derived from its text in force."""
+"""The term index used to find similar proposals."""
 
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
@@ -7,7 +7,7 @@ from micro_projects.extensions import Base
 
 
 class SimilarTerm(Base):
-    """One word of a proposal of a community; written anew with each version."""
+    """One term of a proposal's current text."""
 
     __tablename__ = "similar_term"
     __table_args__ = (Index("ix_similar_term_proposal_id", "proposal_id"), {"sqlite_with_rowid": False})

@@ -1,4 +1,4 @@
-"""Which proposals of a community are like what somebody writes. Three statements, however many there are."""
+"""Queries that find similar proposals in three bounded statements."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from micro_projects.proposals.similar import rules
 from micro_projects.proposals.similar.models import SimilarTerm
 
 Having = Callable[[str], Select[int]]
-"""The keys, called ``id``, of the texts that use a word."""
+"""A function that builds a query for the ``id`` of each text containing a term."""
 
 
 class Similar(NamedTuple):
@@ -34,7 +34,7 @@ class Similar(NamedTuple):
 
 
 def similar(place_id: int, title: str, problem: str, but: int = 0) -> list[Similar]:
-    """The submitted proposals of a community, of whichever year, most like a text; those of an open cycle first."""
+    """Return the community's submitted proposals most similar to a text, open cycles first, excluding id `but`."""
     mine = rules.weights(title, problem)
     asked = list(mine)[: rules.MOST_TERMS]
     having = _of_place(place_id)
@@ -48,13 +48,14 @@ def similar(place_id: int, title: str, problem: str, but: int = 0) -> list[Simil
 
 
 def _of_place(place_id: int) -> Having:
+    """Return a function that builds the query for a community's proposal ids containing a term."""
     return lambda term: select(SimilarTerm.proposal_id.label("id")).where(
         SimilarTerm.place_id == place_id, SimilarTerm.term == term
     )
 
 
 def frequencies(having: Having, terms: Sequence[str]) -> dict[str, int]:
-    """How many texts use each word, counted no further than `RARE`: one statement, bounded."""
+    """Return how many texts contain each term, capped at `RARE`."""
     if not terms:
         return {}
     counts = []
@@ -65,7 +66,7 @@ def frequencies(having: Having, terms: Sequence[str]) -> dict[str, int]:
 
 
 def candidates(having: Having, terms: Sequence[str]) -> list[int]:
-    """The texts that share most of the words, newest first of equals: one statement, bounded by word."""
+    """Return the ids of the texts that share the most terms, newest first on ties."""
     if not terms:
         return []
     shared = []
@@ -79,7 +80,7 @@ def candidates(having: Having, terms: Sequence[str]) -> list[int]:
 
 
 def _rows(ids: Collection[int]) -> list[tuple[Similar, str]]:
-    """Candidates, each with the beginning of its problem."""
+    """Load candidate proposals with the start of their problem text, omitting withdrawn and stopped ones."""
     query = (
         select(
             func.substr(ProposalVersion.problem, 1, rules.PROBLEM),
@@ -105,7 +106,9 @@ def _rows(ids: Collection[int]) -> list[tuple[Similar, str]]:
 
 
 def versions(found: Collection[Similar], entry_id: int = 0) -> dict[str, int]:
-    """At which version each stands, by its code; without those that the resident of `entry_id` seconds."""
+    """Return the current version number by proposal code, omitting proposals the resident of `entry_id` has
+    seconded.
+    """
     codes = {one.id: one.code for one in found}
     asked = select(Proposal.id, Proposal.version).where(Proposal.id.in_(codes), ~seconded_by(entry_id))
     return {codes[key]: version for key, version in db.session.execute(asked)} if codes else {}
@@ -114,7 +117,7 @@ def versions(found: Collection[Similar], entry_id: int = 0) -> dict[str, int]:
 def own_drafts(
     place_id: int, person_id: int, mine: Mapping[str, float], but: int = 0
 ) -> list[tuple[str, str]]:
-    """One's own drafts that are like it, as (code, title): one statement."""
+    """Return (code, title) of the person's own drafts that are similar to the weighted terms `mine`."""
     query = (
         select(Proposal.id, SubjectRow.code, ProposalDraft.title, ProposalDraft.problem)
         .join(SubjectRow, SubjectRow.id == Proposal.id)

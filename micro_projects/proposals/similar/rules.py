@@ -1,4 +1,4 @@
-"""How like one another two proposals are: by the words they share. Pure (docs/decisions/similar.md)."""
+"""Pure rules for scoring the similarity of proposals by their shared terms."""
 
 from __future__ import annotations
 
@@ -11,18 +11,18 @@ from unicodedata import normalize
 from micro_projects.kernel.text import CJK
 
 PROBLEM = 160
-"""How much of the problem is looked at."""
+"""How many characters of the problem text are compared."""
 MOST_TERMS = 60
-"""How many words of a question are looked up."""
+"""Maximum number of query terms looked up."""
 MOST_TYPED = 400
 RARE = 2_000
-"""A word that so many proposals of the community use says little: it counts a quarter."""
+"""A term used by this many proposals counts as common and has a quarter of the weight."""
 LOOKED_UP = 12
-"""How many of the question's rarest words find candidates."""
+"""How many of the rarest query terms are used to find candidates."""
 CANDIDATES = 60
 SHOWN = 5
 LEAST = 0.2
-"""Below this likeness nothing is called similar."""
+"""The minimum similarity score shown."""
 OF_TITLE = 2.0
 COMMON_WEIGHT = 0.25
 
@@ -34,13 +34,12 @@ _ORDINARY = frozenset(
     "the and for our are was with that this from have has not but they there please want need needs would like very "
     "residents resident community many more into near can".split()
 )
-"""Words that every proposal uses and that make none like another."""
+"""Stop words."""
 
 
 def terms(text: str) -> list[str]:
-    """The words of a text that say what it is about, each once: Chinese words of two characters and more, Latin words
-    without the s of the plural, numbers of two digits and more."""
-    import rjieba  # its dictionary is read when a text is parted, not when the program starts
+    """Return the distinct search terms of a text, without stop words, single characters or English plural endings."""
+    import rjieba  # imported lazily because it loads a dictionary
 
     found: dict[str, None] = {}
     for run in _RUN.findall(normalize("NFKC", text).casefold()):
@@ -51,25 +50,27 @@ def terms(text: str) -> list[str]:
 
 
 def _singular(word: str) -> str:
+    """Strip the plural "s" from an English word."""
     return word[:-1] if len(word) > 3 and word.endswith("s") and not word.endswith("ss") else word
 
 
 def weights(title: str, problem: str) -> dict[str, float]:
-    """Each word of a proposal with what it counts: one of the title twice as much."""
+    """Return the weight of each term of a proposal; title terms count double."""
     found = dict.fromkeys(terms(title), OF_TITLE)
     return found | {term: 1.0 for term in terms(problem[:PROBLEM]) if term not in found}
 
 
 def rarest(known: Mapping[str, int], most: int = LOOKED_UP) -> list[str]:
-    """The words that find candidates: those that fewest proposals use, of those that any uses."""
+    """Return up to `most` terms with the lowest non-zero frequency."""
     return sorted((t for t, n in known.items() if n), key=lambda t: (known[t], t))[:most]
 
 
 def likeness(mine: Mapping[str, float], theirs: Mapping[str, float], common: Iterable[str] = ()) -> float:
-    """From 0, nothing shared, to 1: the cosine of the two, words in `common` counting a quarter in both."""
+    """Return the cosine similarity (0 to 1) of two weighted term sets, with `common` terms at a quarter weight."""
     little = frozenset(common)
 
     def weight(side: Mapping[str, float], term: str) -> float:
+        """Return a term's weight, reduced if it is common."""
         return side[term] * (COMMON_WEIGHT if term in little else 1.0)
 
     shared = sum(weight(mine, t) * weight(theirs, t) for t in mine.keys() & theirs.keys())
@@ -88,14 +89,14 @@ class Text(NamedTuple):
 def most_alike(
     mine: Mapping[str, float], others: Iterable[Text], common: Iterable[str] = (), most: int = SHOWN
 ) -> list[int]:
-    """The keys of the texts most like `mine`, best first; of equals the newest."""
+    """Return the keys of up to `most` texts similar to `mine`, best first and newest first on ties."""
     return [key for score, key in ranked(mine, list(others), frozenset(common)) if score >= LEAST][:most]
 
 
 def ranked(
     mine: Mapping[str, float], others: Sequence[Text], common: frozenset[str] = frozenset()
 ) -> list[tuple[float, int]]:
-    """The likeness and the key of each, in that order."""
+    """Return (similarity to `mine`, key) for each text, best first."""
     return sorted(
         ((likeness(mine, weights(o.title, o.problem), common), o.key) for o in others), reverse=True
     )

@@ -1,4 +1,4 @@
-"""What one may do about a proposal like one's own: second it, speak to it, or see what became of it."""
+"""Display lines for similar proposals, each with a suggested next step."""
 
 from __future__ import annotations
 
@@ -17,25 +17,26 @@ _TALKED_OF = ("deliberating", "deferred")
 
 
 class Line(NamedTuple):
-    """One line of the list."""
+    """One entry in the list of similar proposals."""
 
     title: str
     url: str
     told: str
-    """Where it stands."""
+    """Its year and status."""
     advice: str
     way: str
-    """What the link says."""
+    """The link text."""
     second: bool
     """Whether it may be seconded here."""
 
 
 def lines(found: Iterable[Similar], me: Actor) -> list[Line]:
-    """Each with its way on."""
+    """Return a display line with a suggested next step for each similar proposal."""
     return [_line(one, me) for one in found]
 
 
 def _line(one: Similar, me: Actor) -> Line:
+    """Build the display line for a similar proposal, with advice that depends on its state and author."""
     url = url_for("proposals.proposal", code=one.code)
     told = f"{_('%(year)s年', year=one.year)} · {_(OF_ANY_CYCLE[one.state])}"
     if one.author_id == me.person_id:
@@ -62,7 +63,7 @@ def _line(one: Similar, me: Actor) -> Line:
 
 
 def draft_lines(found: Iterable[tuple[str, str]]) -> list[Line]:
-    """One's own drafts."""
+    """Return display lines for the user's own similar drafts, given as (code, title)."""
     return [
         Line(
             title,

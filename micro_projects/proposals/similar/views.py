@@ -1,6 +1,6 @@
-"""What is similar, while it is typed: a piece of a page for similar.js.
+"""The HTML fragment that similar.js loads while a proposal is typed.
 
-Without scripts the step before submitting shows the same.
+Without JavaScript, the submission page shows the same list.
 """
 
 from __future__ import annotations
@@ -21,16 +21,16 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 
 A_MINUTE, MOST = 60.0, 40
-"""So often one person may ask in a minute; typing asks once a pause."""
+"""The rate limit per person: window in seconds and number of requests."""
 REMEMBERED = 2_000
-"""People a worker keeps in mind; beyond that everybody begins anew."""
+"""How many people one worker process tracks before it resets the rate limiter."""
 LEAST_TYPED = 2
 
 
 @bp.get("/c/<place>/proposals/similar")
 @allow("proposal.read_draft")
 def similar(place: str) -> Any:
-    """The proposals like ``q`` (a title) and ``problem``; ``but`` is the draft being written."""
+    """Render the proposals similar to the title ``q`` and ``problem``, excluding the draft ``but``. Rate limited."""
     community, who = places.place(place), get_actor()
     title = clean_line(request.args.get("q", "")[: similar_rules.MOST_TYPED])
     problem = clean_paragraphs(request.args.get("problem", "")[: similar_rules.MOST_TYPED])
@@ -48,7 +48,7 @@ def similar(place: str) -> Any:
 
 
 def _slowly(person_id: int) -> bool:
-    """Whether somebody asks no more often than typing does; each worker counts for itself."""
+    """Count a request and return whether the person is within this process's rate limit."""
     asked = current_app.extensions.setdefault("similar_asked", {})
     if len(asked) > REMEMBERED:
         asked.clear()

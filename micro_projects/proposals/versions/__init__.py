@@ -1,1 +1,5 @@
-"""All versions of a proposal, and what changed."""
+"""Text versions of proposals.
+
+Owns corrections after submission, version comparison and deadlines for demanded new versions. Start with
+`actions.py`.
+"""

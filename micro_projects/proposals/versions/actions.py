@@ -1,4 +1,4 @@
-"""Putting right what was submitted, until it is screened; every text stays to be read."""
+"""Correcting a submitted proposal before screening. Earlier versions stay readable."""
 
 from __future__ import annotations
 
@@ -18,7 +18,10 @@ from micro_projects.web.access import permit
 
 
 def correct(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
-    """Anything before the first second; afterwards typing errors alone, all corrections since counted together."""
+    """Store a corrected text as a new version.
+
+    Once seconded, only small typo fixes are allowed, counted cumulatively.
+    """
     permit(by, "proposal.correct", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)

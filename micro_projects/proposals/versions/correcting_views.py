@@ -1,4 +1,4 @@
-"""The form by which an author puts their submitted text right."""
+"""Views for correcting a submitted proposal."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @bp.get("/proposals/<code>/correct")
 @allow("proposal.correct")
 def correcting(code: str) -> Any:
-    """The text as it stands, to be put right."""
+    """Show the correction form, prefilled with the current text."""
     sheet, form = page_queries.load_proposal_page(code), WordsForm(formdata=None)
     fill_from(form, queries.text_of(require_found(sheet.version, proposal_rules.NO_PROPOSAL)))
     return _page(form, code)
@@ -33,12 +33,13 @@ def correcting(code: str) -> Any:
 @bp.post("/proposals/<code>/correct")
 @allow("proposal.correct")
 def correct(code: str) -> Any:
-    """Put it right."""
+    """Save a correction to a submitted proposal."""
     form = WordsForm()
     if not form.validate() or not form.complete():
         return _page(form, code), 422
 
     def do(at: datetime) -> None:
+        """Save the correction unless the text changed since the page was loaded."""
         proposal = queries.by_code(code)
         require_unchanged(proposal.version)
         actions.correct(get_actor(), proposal, form.words(), at)
@@ -52,6 +53,7 @@ def correct(code: str) -> Any:
 
 
 def _page(form: WordsForm, code: str, refused: Refused | None = None) -> str:
+    """Render the correction form for the proposal's author."""
     sheet = page_queries.load_proposal_page(code)
     require_author(get_actor(), sheet.proposal)
     require(sheet.proposal.state in rules.STATES or (refused and sheet.version), rules.TOO_LATE)

@@ -1,4 +1,4 @@
-"""Reading all versions of a proposal."""
+"""Queries for a proposal's text versions."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class Line(NamedTuple):
 
 
 def of(proposal_id: int) -> list[Line]:
-    """A proposal's versions, the first first: one statement."""
+    """Return a proposal's versions with their authors' names, oldest first."""
     query = (
         select(ProposalVersion, Person.public_name)
         .join(Person, Person.id == ProposalVersion.made_by)
@@ -29,7 +29,7 @@ def of(proposal_id: int) -> list[Line]:
 
 
 def first_seconded(proposal_id: int) -> ProposalVersion:
-    """Of a proposal with seconds: the text that was in force when it got the first."""
+    """Return the version that was current when the proposal received its first second."""
     first = select(func.min(Second.at)).where(Second.proposal_id == proposal_id).scalar_subquery()
     query = select(ProposalVersion).where(
         ProposalVersion.proposal_id == proposal_id,

@@ -1,4 +1,4 @@
-"""A new version owed after an upheld objection of substance: by whom, until when, and what ends the wait."""
+"""Scheduler actions for new versions demanded by an upheld objection: reminder and expiry."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ NOT_OWED = Refusal(
 
 
 def remind(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """The clock: three working days are left."""
+    """Remind the author of the deadline for a demanded new version."""
     permit(by, "proposal.expire", proposal.place_id, proposal.path)
     owed = queries.pending_reruns(proposal.id)
     require(owed and proposal.state in STATES, NOT_OWED)
@@ -32,7 +32,9 @@ def remind(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def expire(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """The clock: nobody wrote it in time; the proposal ends here, publicly (invariant 14). Lost days come first."""
+    """End a proposal whose demanded new version is overdue (invariant 14), or first extend the deadline after an
+    outage.
+    """
     permit(by, "proposal.expire", proposal.place_id, proposal.path)
     owed = queries.pending_reruns(proposal.id)
     require(owed and proposal.state in STATES and queries.rerun_until(owed[-1]) <= now, NOT_OWED)

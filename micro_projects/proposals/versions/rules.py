@@ -1,4 +1,4 @@
-"""What an author may still put right after submitting: everything while nobody joined in, then typing errors. Pure."""
+"""Pure rules for correcting a submitted proposal: anything before the first second, then only typos."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.proposals.proposal.text_fields import SAID, Text
 
 STATES = ("submitted", "seconded")
-"""Before the office screens it."""
+"""The states before screening."""
 MOST = 12
-"""Characters of one field that may differ once somebody seconded it."""
+"""Characters per field that may change once the proposal has a second."""
 TOO_LATE = Refusal(
     "correct_too_late",
     N_("提案已经初审或者已经办结，不能在这里改字。"),
@@ -26,7 +26,7 @@ UNCHANGED = Refusal("unchanged", N_("文字没有变。"), N_("改好再按“�
 
 
 def only_typing(old: Text, new: Text) -> bool:
-    """Whether so little differs that whoever seconded it still finds what they read."""
+    """Return whether the new text differs from the old by no more than small typo fixes."""
     same = all(
         getattr(old, one.name) == getattr(new, one.name) for one in fields(Text) if one.name not in SAID
     )
@@ -34,5 +34,6 @@ def only_typing(old: Text, new: Text) -> bool:
 
 
 def _changed(old: str, new: str) -> int:
+    """Return the number of characters that differ between two strings."""
     steps = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
     return sum(max(i2 - i1, j2 - j1) for what, i1, i2, j1, j2 in steps if what != "equal")

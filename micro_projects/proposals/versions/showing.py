@@ -1,4 +1,4 @@
-"""What changed between two texts of a proposal, field by field and word by word."""
+"""Word-level differences between two proposal texts."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class FieldChange(NamedTuple):
 
 
 def field_changes(old: Text, new: Text) -> list[FieldChange]:
-    """The fields in which two texts differ, in the order they are read."""
+    """Return the word-level changes in each field that differs between two texts, in display order."""
     shown = [(_(about.label), getattr(old, name), getattr(new, name)) for name, about in SAID.items()]
     shown += [
         (_("类别"), _(KINDS[old.kind]), _(KINDS[new.kind])),

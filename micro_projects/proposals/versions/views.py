@@ -1,4 +1,4 @@
-"""All versions of a proposal, and what changed between any two."""
+"""View for listing and comparing a proposal's versions."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from micro_projects.web.access import allow
 @bp.get("/proposals/<code>/versions")
 @allow("proposal.read")
 def versions(code: str) -> Any:
-    """Every version; ``old`` and ``new`` are the two compared, without them the newest and the one before."""
+    """List a proposal's versions and compare ``old`` with ``new``; by default the newest two."""
     sheet = page_queries.load_proposal_page(code)
     lines = version_queries.of(sheet.proposal.id)
     require(bool(lines), rules.NO_PROPOSAL)
@@ -38,7 +38,7 @@ def versions(code: str) -> Any:
 
 
 def _asked(name: str, usual: int, most: int) -> int:
-    """The number asked for, or the usual one when none (or none of that number) is."""
+    """Return query argument `name` as a version number from 1 to `most`, or `usual` if missing or invalid."""
     typed = request.args.get(name, "")
     number = int(typed) if typed.isascii() and typed.isdigit() and len(typed) < 6 else 0
     return number if 1 <= number <= most else usual
