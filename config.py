@@ -228,6 +228,7 @@ def misspelt(env: Mapping[str, str]) -> Iterator[str]:
 
 
 def _in_home(home: Path) -> str:
+    """Return the URL of the default SQLite database in the data directory."""
     return f"sqlite:///{home / 'micro-projects.sqlite3'}"
 
 
@@ -242,6 +243,7 @@ def _home_rule(s: Settings) -> tuple[bool, str, str]:
 
 
 def _check(s: Settings) -> None:
+    """Raise `WrongSetting` for the first invalid or inconsistent setting."""
     rules = (
         (s.locale in LOCALES, "LOCALE", f"is {s.locale!r}; give one of {', '.join(LOCALES)}"),
         (
@@ -285,6 +287,7 @@ def _check(s: Settings) -> None:
 
 
 def _address_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
+    """Return the (passed, setting, message) checks for BASE_URL."""
     url = urlsplit(s.base_url)
     return (
         (
@@ -307,6 +310,7 @@ def _address_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
 
 
 def _channel_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
+    """Return the (passed, setting, message) checks for the e-mail, SMS and WeCom settings."""
     return (
         (
             not s.smtp_url or _names_server(s.smtp_url, "smtp", "smtps"),
@@ -333,6 +337,7 @@ def _channel_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
 
 
 def _storage_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
+    """Return the (passed, setting, message) checks for the file storage settings."""
     url, server = urlsplit(s.storage_url), urlsplit(s.storage_endpoint)
     bucket = "://" in s.storage_url
     return (
@@ -357,6 +362,7 @@ def _storage_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
 
 
 def _names_server(address: str, *schemes: str) -> bool:
+    """Return whether `address` is a URL with a host and one of `schemes`."""
     try:
         parts = urlsplit(address)
         return parts.scheme in schemes and bool(parts.hostname) and parts.port != 0
@@ -365,11 +371,13 @@ def _names_server(address: str, *schemes: str) -> bool:
 
 
 def _may_be_asked(address: str, production: bool) -> bool:
+    """Return whether a provider URL has a host and uses https (or http outside production)."""
     parts = urlsplit(address)
     return bool(parts.hostname) and parts.scheme in (("https",) if production else ("http", "https"))
 
 
 def _is_address(typed: str) -> bool:
+    """Return whether the text is an IP address."""
     try:
         ip_address(typed)
     except ValueError:
@@ -386,6 +394,7 @@ def _clock_ok(setting: str) -> bool:
 
 
 def _with_kept_secret(s: Settings) -> Settings:
+    """Return the settings with the secret key stored in HOME, generating it on first use."""
     kept = s.home / "secret_key"
     if not kept.exists() or not kept.stat().st_size:
         s.home.mkdir(parents=True, exist_ok=True)
@@ -398,21 +407,25 @@ class _Reader:
         self.env = env
 
     def text(self, name: str, default: str) -> str:
+        """Return the setting `name`, or `default` if it is unset or blank."""
         return self.env.get(PREFIX + name, "").strip() or default
 
     def flag(self, name: str, default: str = "0") -> bool:
+        """Return a 0/1 setting as a boolean. Raises `WrongSetting` for any other value."""
         value = self.text(name, default)
         if value not in ("0", "1"):
             raise WrongSetting(f"{PREFIX}{name} is {value!r}; give 0 or 1")
         return value == "1"
 
     def number(self, name: str, default: int) -> int:
+        """Return a non-negative integer setting. Raises `WrongSetting` for any other value."""
         value = self.text(name, str(default))
         if not value.isdigit():
             raise WrongSetting(f"{PREFIX}{name} is {value!r}; give a whole number")
         return int(value)
 
     def address(self, name: str, default: str) -> str:
+        """Return a URL setting with its host in IDNA form. Raises `WrongSetting` for an invalid host."""
         value = self.text(name, default).rstrip("/")
         try:
             return exchanged(value)
@@ -420,6 +433,7 @@ class _Reader:
             raise WrongSetting(f"{PREFIX}{name} is {value!r}, which holds no domain name") from None
 
     def port(self) -> int:
+        """Return MICRO_PROJECTS_PORT, else PORT, else 8000. Raises `WrongSetting` if it is invalid."""
         value = self.text("PORT", self.env.get("PORT", "").strip() or "8000")
         if not value.isdigit() or not 0 < int(value) < 65536:
             raise WrongSetting(f"PORT is {value!r}; give a number from 1 to 65535")

@@ -154,11 +154,13 @@ def _engine_options(url: str) -> dict[str, Any]:
 
 
 def _limit_text() -> None:
+    """Apply the smaller size limit to requests that are not file uploads."""
     if request.mimetype != "multipart/form-data":
         request.max_content_length = MAX_TEXT
 
 
 def _sign_in(app: Flask) -> None:
+    """Set up Flask-Login with the application's user loader."""
     from micro_projects.community.people.sign_in.sessions import load
 
     manager = LoginManager(app)
@@ -188,6 +190,7 @@ def _context() -> dict[str, Any]:
 
 
 def _frame() -> dict[str, Any]:
+    """Build the variables that the base template needs."""
     from micro_projects.front.frame import frame
 
     me = get_actor_or_none()
@@ -210,5 +213,6 @@ def static_url(path: str) -> str:
 
 @lru_cache(maxsize=256)
 def _fingerprint(path: str) -> str:
+    """Return a short content hash of a static file, or "" if it does not exist."""
     file = TOP / "static" / path
     return hashlib.sha256(file.read_bytes()).hexdigest()[:12] if file.is_file() else ""

@@ -76,6 +76,7 @@ def load_models() -> None:
 
 
 def _import_all(pattern: str) -> None:
+    """Import every module of the application whose file name matches the glob `pattern`."""
     here = Path(__file__).parent
     for path in sorted(here.rglob(pattern)):
         import_module(".".join(("micro_projects", *path.relative_to(here).with_suffix("").parts)))

@@ -294,6 +294,7 @@ def move(url: str) -> None:
 
 
 def _fill_demo(app: Flask) -> None:
+    """Load the demo snapshot, or else migrate and simulate or resume the demo."""
     from micro_projects.demo import filling
     from micro_projects.extensions import db
     from micro_projects.ops import startup
@@ -312,6 +313,7 @@ def _fill_demo(app: Flask) -> None:
 
 
 def _instant(typed: str) -> datetime:
+    """Parse an ISO time with a zone. Raises `click.UsageError` if it is invalid."""
     try:
         at = datetime.fromisoformat(typed)
     except ValueError as wrong:

@@ -72,10 +72,12 @@ def answer(kind: str, data: bytes, asked: Asked) -> Answer:
 
 
 def _filled(why: str, facts: Mapping[str, Any]) -> str:
+    """Fill a message's placeholders with `facts`."""
     return why % dict(facts) if "%(" in why else why
 
 
 def _answer(rows: Sequence[dict[str, Any]], notes: Sequence[Note], faults: Sequence[Fault]) -> Answer:
+    """Convert parsed rows, notes and faults to printable text."""
     return Answer(
         [{heading: _shown(value) for heading, value in row.items()} for row in rows],
         [_filled(one.why, one.facts) for one in notes],
@@ -87,6 +89,7 @@ def _answer(rows: Sequence[dict[str, Any]], notes: Sequence[Note], faults: Seque
 
 
 def _shown(value: Any) -> str:
+    """Format a parsed cell value as plain text."""
     if isinstance(value, Money):
         return value.plain()
     if isinstance(value, bool):
@@ -95,10 +98,12 @@ def _shown(value: Any) -> str:
 
 
 def _by_heading(found: Read, table: Table) -> list[dict[str, Any]]:
+    """Return the parsed rows keyed by template heading."""
     return [{c.heading: row.cells.get(c.key) for c in table.columns} for row in found.rows]
 
 
 def _roll(data: bytes, _: Asked) -> Answer:
+    """Parse a roll file, skipping minors."""
     found = read(read_workbook(data), ROLL)
     grids = {row.cells.get("grid", ""): 1 for row in found.rows}
     lines, faults = roll_rules.read(found.rows, grids, datetime.now(ZONE).date())
@@ -119,6 +124,7 @@ _BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_
 
 
 def _accounts(data: bytes, _: Asked) -> Answer:
+    """Parse a staff file, accepting any area name."""
     found = read(read_workbook(data), account_file.TABLE)
     places = {row.cells["place"]: 1 for row in found.rows}
     _lines, faults = account_file.read(found.rows, places, frozenset())
@@ -126,6 +132,7 @@ def _accounts(data: bytes, _: Asked) -> Answer:
 
 
 def _calendar(data: bytes, _: Asked) -> Answer:
+    """Parse a working-day table."""
     found = read(read_workbook(data), calendar_file.CALENDAR)
     days, faults = calendar_file.read(found.rows)
     headings = [column.heading for column in calendar_file.CALENDAR.columns]
@@ -137,6 +144,7 @@ def _calendar(data: bytes, _: Asked) -> Answer:
 
 
 def _bank(data: bytes, asked: Asked) -> Answer:
+    """Parse a bank statement, checking it against the given balances and account."""
     found = statement_file.read(data, datetime.now(ZONE).date(), asked.opening, asked.closing)
     notes, faults = list(found.notes), list(found.faults)
     for one in found.statements:
@@ -149,6 +157,7 @@ def _bank(data: bytes, asked: Asked) -> Answer:
 
 
 def _line(line: Line) -> dict[str, Any]:
+    """Return a bank line keyed by template heading."""
     out = line.amount < Money(0)
     return {
         "交易日期": line.on,
@@ -163,6 +172,7 @@ def _line(line: Line) -> dict[str, Any]:
 
 
 def _ballots(data: bytes, _: Asked) -> Answer:
+    """Parse a paper ballot table, checking the format of serials and marks."""
     found = ballot_table.table(data)
     rows, faults = [], list(found.faults)
     for row in found.rows:
@@ -185,11 +195,13 @@ def _ballots(data: bytes, _: Asked) -> Answer:
 
 
 def _map(data: bytes, _: Asked) -> Answer:
+    """Parse a GeoJSON map and list its grid codes."""
     made = map_rules.read(data, map_rules.codes_in(data))
     return _answer([{"网格编号": grid.code} for grid in made.grids], [], [])
 
 
 def _prices(data: bytes, _: Asked) -> Answer:
+    """Parse a bill of quantities."""
     found = price_rows.read_prices(read_workbook(data))
     rows = [
         {"名称": i.item, "单位": i.unit, "数量": quantity(i.quantity), "单价": i.unit_price, "合价": i.amount}
@@ -199,6 +211,7 @@ def _prices(data: bytes, _: Asked) -> Answer:
 
 
 def _round(data: bytes, _: Asked) -> Answer:
+    """Parse a voting round file and list its projects."""
     found = read_file(data)
     rows = [
         {

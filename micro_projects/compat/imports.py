@@ -22,6 +22,7 @@ _FOLDER = Path(__file__).parent
 
 
 def _read_table(file: str) -> Iterator[tuple[str, str]]:
+    """Yield the (old, new) pairs of an alias file."""
     for line in (_FOLDER / file).read_text(encoding="utf-8").splitlines():
         if line and not line.startswith("#"):
             old, new = line.split(" -> ")
@@ -39,6 +40,7 @@ def resolve_module(name: str) -> str:
 
 
 def _read_moved_names() -> dict[str, dict[str, tuple[str, str]]]:
+    """Parse `moved_names.txt` into the `MOVED_NAMES` mapping."""
     moved: dict[str, dict[str, tuple[str, str]]] = {}
     for old, new in _read_table("moved_names.txt"):
         old_module, old_name = old.split(":")
@@ -58,6 +60,7 @@ class _MovedModules(MetaPathFinder, Loader):
     def find_spec(
         self, name: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
+        """Return a spec for an old module path, or None for any other."""
         if name not in MOVED_MODULES:
             return None
         return ModuleSpec(name, self, is_package=_locate(resolve_module(name)).name == "__init__.py")
@@ -83,6 +86,7 @@ class _MovedModules(MetaPathFinder, Loader):
 
 
 def _locate(name: str) -> Path:
+    """Return the source file of one of the application's modules."""
     path = _FOLDER.parent.joinpath(*name.split(".")[1:])
     return path / "__init__.py" if (path / "__init__.py").is_file() else path.with_suffix(".py")
 
@@ -124,6 +128,7 @@ class _MovedNames(MetaPathFinder):
     def find_spec(
         self, name: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
+        """Return a spec that uses `_AliasLoader` if the module has old names, else None."""
         spec = PathFinder.find_spec(name, path) if name in MOVED_NAMES else None
         if spec and spec.origin:
             spec.loader = _AliasLoader(name, spec.origin)
@@ -132,6 +137,7 @@ class _MovedNames(MetaPathFinder):
 
 class _AliasLoader(SourceFileLoader):
     def exec_module(self, module: ModuleType) -> None:
+        """Execute the module with a ``__getattr__`` that serves its old names."""
         aliases = MOVED_NAMES[module.__name__]
 
         def find_old_name(name: str) -> Any:

@@ -11,6 +11,8 @@ F = TypeVar("F", bound=Function)
 
 
 def _both(is_older: Function, older: Function) -> Callable[[Function], Function]:
+    """Return a decorator that routes calls matching `is_older` through the adapter `older`."""
+
     def reshape(today: Function) -> Function:
         @wraps(today)
         def call(*args: Any, **named: Any) -> Any:
@@ -22,12 +24,14 @@ def _both(is_older: Function, older: Function) -> Callable[[Function], Function]
 
 
 def _to_one(today: Function, person_id: int, *args: Any, **named: Any) -> Any:
+    """Call the current function with a single person id wrapped in a list."""
     return today([person_id], *args, **named)
 
 
 def _discussion(
     today: Function, code: str, comment: Any, question: Any, said: Any = (), asked: Any = ()
 ) -> Any:
+    """Adapt the old `discussion_page` call, which had separate comment and question forms."""
     from micro_projects.deliberation.discussion.comments.forms import SayingForm
 
     form = SayingForm(formdata=None, text=comment.text.data or question.text.data)
@@ -35,12 +39,14 @@ def _discussion(
 
 
 def _cast(today: Function, round_: Any, form: Any, way: Any, receipt: Any) -> Any:
+    """Adapt the old four-argument `cast` call to the current signature."""
     from micro_projects.web.context import now
 
     return today(round_, way, receipt, form.own_word(), now())
 
 
 def _packs(today: Function, lines: Any) -> Any:
+    """Adapt the old `packs` call, which took a flat list of rule lines."""
     from types import SimpleNamespace
 
     from flask_babel import gettext as _

@@ -23,6 +23,7 @@ def unpacks_until(last: str) -> Callable[[T], T]:
 
 
 def _shortened(whole: Any, last: str) -> type:
+    """Return a subclass of the named tuple `whole` whose tuple part ends at the field `last`."""
     length = whole._fields.index(last) + 1
     first, later = whole._fields[:length], whole._fields[length:]
 
@@ -54,4 +55,5 @@ def _shortened(whole: Any, last: str) -> type:
 
 
 def _later(at: int) -> property:
+    """Return a property for the extra field at this index."""
     return property(lambda self: self._later[at])

@@ -96,6 +96,7 @@ def insert_few(
 
 @cache
 def _into_sqlite(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
+    """Build SQLite's INSERT for `insert_few`, as an upsert if `key` is given."""
     into = sqlite.insert(table).inline().values({name: bindparam(name) for name in columns})
     others = {name: into.excluded[name] for name in columns if name not in key}
     return into.on_conflict_do_update(index_elements=key, set_=others) if key else into
@@ -103,6 +104,7 @@ def _into_sqlite(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -
 
 @cache
 def _into_postgresql(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
+    """Build PostgreSQL's INSERT from a JSON array for `insert_few`, as an upsert if `key` is given."""
     names = ", ".join(columns)
     rows = f"json_populate_recordset(CAST(NULL AS {table.name}), CAST(:rows AS json))"
     into = f"INSERT INTO {table.name} ({names}) SELECT {names} FROM {rows}"  # noqa: S608  # nosec B608 - names of ours
@@ -112,4 +114,5 @@ def _into_postgresql(table: Table, columns: tuple[str, ...], key: tuple[str, ...
 
 
 def _as_postgresql_reads(value: bytes | datetime) -> str:
+    """Encode bytes or a datetime as PostgreSQL input text, for JSON."""
     return rf"\x{value.hex()}" if isinstance(value, bytes) else value.isoformat()

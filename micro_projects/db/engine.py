@@ -30,6 +30,7 @@ def configure_engine(engine: Engine) -> Engine:
 
 
 def _connect(dialect: Dialect, record: Any, given: list[Any], named: dict[str, Any]) -> Any:
+    """Handle SQLAlchemy's `do_connect`: prepare the SQLite file, or open a PostgreSQL connection."""
     if dialect.name == "sqlite":
         sqlite.before_connecting(given[0])
         return None  # let SQLAlchemy connect as usual
@@ -37,11 +38,13 @@ def _connect(dialect: Dialect, record: Any, given: list[Any], named: dict[str, A
 
 
 def _connected(connection: Any, record: Any) -> None:
+    """Apply the pragmas to a new SQLite connection."""
     if isinstance(connection, sqlite3.Connection):
         sqlite.prepare(connection)
 
 
 def _begun(connection: Connection) -> None:
+    """Emit the BEGIN statement that suits the connection's execution options."""
     options = connection.get_execution_options()
     write, sqlite_ = bool(options.get("write")), connection.dialect.name == "sqlite"
     if options.get("alone") and (sqlite_ or connection.connection.direct):

@@ -79,10 +79,12 @@ def begin(write: bool, *, direct: bool = False, one_moment: bool = False) -> str
 
 
 def _told(idle: int) -> str:
+    """Return the SQL for all per-transaction settings, with this idle timeout in seconds."""
     return _ALWAYS + _patience(idle)
 
 
 def _patience(idle: int) -> str:
+    """Return the SQL that sets the lock timeout and this idle timeout in seconds."""
     return f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s';SET LOCAL idle_in_transaction_session_timeout = '{idle}s'"
 
 
@@ -197,6 +199,7 @@ _END = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_xid
 
 
 def _ask(asked: psycopg.Connection[Any], turn: Turn) -> bool | None:
+    """Return whether the transaction committed, or None if it is still in progress. May raise `Unanswered`."""
     known = turn._asdict()
     try:
         state, same = asked.execute(_ASK, known).fetchone() or (None, False)

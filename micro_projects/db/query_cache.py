@@ -84,6 +84,8 @@ def _keyed(statement: S) -> S:
 
 
 def _anybody(roles: tuple[str, ...], rolls: int) -> Actor:
+    """Return an `Actor` with these roles whose ids and paths are bind parameters."""
+
     def one(name: str) -> Any:
         return bindparam(f"actor_{name}")
 
@@ -96,6 +98,7 @@ def _anybody(roles: tuple[str, ...], rolls: int) -> Actor:
 
 
 def _of(actor: Actor) -> dict[str, Any]:
+    """Return the values for `_anybody`'s bind parameters from a real actor."""
     values: dict[str, Any] = {"actor_id": actor.person_id}
     for n, holding in enumerate(actor.holdings):
         values |= {f"actor_place_{n}": holding.place_id, f"actor_path_{n}": holding.path}

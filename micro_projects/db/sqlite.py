@@ -102,6 +102,7 @@ def queue(database: str | None) -> Iterator[None]:
 
 @contextmanager
 def _turn(database: str | None) -> Iterator[None]:
+    """Hold the exclusive file lock that serialises writers."""
     path = Path(f"{database}.queue")
     open_to_group(path)
     with path.open("a", encoding="utf-8") as turn:

@@ -59,6 +59,7 @@ def _begin(session: Session, engine: Engine, shared: bool) -> Connection:
 
 @contextmanager
 def _queue(engine: Engine) -> Iterator[None]:
+    """Hold SQLite's write lock for the block; does nothing on PostgreSQL."""
     if engine.dialect.name != "sqlite":
         yield
         return
@@ -99,10 +100,12 @@ def once_written(do: Callable[[], None]) -> None:
 
 @event.listens_for(db.session, "after_commit")
 def _written(session: Session) -> None:
+    """Run the `once_written` callbacks after a commit."""
     for do in session.info.pop(_LATER, ()):
         do()
 
 
 @event.listens_for(db.session, "after_soft_rollback")
 def _rolled_back(session: Session, previous: Any) -> None:
+    """Discard the `once_written` callbacks after a rollback."""
     session.info.pop(_LATER, None)

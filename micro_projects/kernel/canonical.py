@@ -68,6 +68,7 @@ def sha256_of(value: Value) -> bytes:
 
 
 def _fits(data: bytes) -> None:
+    """Raise `NotCanonical` if the data is too long for a log entry."""
     if len(data) > ENTRY_BYTES:
         raise NotCanonical(f"an entry of {len(data)} bytes; at most {ENTRY_BYTES}")
 
@@ -99,6 +100,7 @@ def _is_ascii(value: object) -> bool:
 
 
 def _check_plain(value: object, where: str) -> None:
+    """Raise `NotCanonical` unless a scalar is within the profile."""
     if isinstance(value, str):
         _check_string(value, where)
     elif isinstance(value, int):  # includes bool
@@ -109,6 +111,7 @@ def _check_plain(value: object, where: str) -> None:
 
 
 def _check_string(value: str, where: str) -> None:
+    """Raise `NotCanonical` unless a string is NFC and has no lone surrogates."""
     # Lone surrogates cannot be encoded in UTF-8. Text is normalised on input (kernel.text), never here, so
     # that the hash covers exactly what was stored.
     if _SURROGATE.search(value):
@@ -118,6 +121,7 @@ def _check_string(value: str, where: str) -> None:
 
 
 def _distinct(pairs: Iterable[tuple[str, Value]]) -> dict[str, Value]:
+    """Build a JSON object's dict, raising `NotCanonical` for a duplicate key."""
     made: dict[str, Value] = {}
     for key, value in pairs:
         if key in made:

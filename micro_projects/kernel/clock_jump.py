@@ -77,6 +77,7 @@ class Steady:
         beside.replace(self._file)
 
     def _read(self) -> Noted | None:
+        """Return the last recorded readings, or None if there are none."""
         try:
             at, count, boot = self._file.read_text(encoding="utf-8").split()
             return Noted(float(at), float(count), boot)
@@ -85,5 +86,6 @@ class Steady:
 
 
 def _noted(now: datetime) -> Noted:
+    """Return the current clock readings, with `now` as the wall time."""
     boot = _BOOT.read_text(encoding="utf-8").strip() if _BOOT.exists() else "-"
     return Noted(now.timestamp(), counted(), boot)

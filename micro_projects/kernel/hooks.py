@@ -59,6 +59,7 @@ class BaseHook(Declaration[P, R]):
         return self.functions[kind][0]
 
     def _label(self, kind: str) -> str:
+        """Return the hook's name and kind for error messages."""
         return f"{self.name} for {kind}" if kind else self.name
 
 

@@ -25,6 +25,7 @@ def host_of(asked: str) -> str:
 
 
 def _decoded(name: str) -> str:
+    """Decode an IDNA host name, returning it unchanged if that fails."""
     try:
         return name.encode("ascii").decode("idna")
     except ValueError:
@@ -32,6 +33,7 @@ def _decoded(name: str) -> str:
 
 
 def _renamed(address: str, rename: Callable[[str], str]) -> str:
+    """Return the URL with `rename` applied to its host; IPv6 addresses are left alone."""
     parts = urlsplit(address)
     name = parts.hostname
     if not name or ":" in name:

@@ -24,6 +24,7 @@ def in_words(amount: Money) -> str:
 
 
 def _whole(number: int) -> str:
+    """Return a number of yuan in Chinese financial numerals."""
     groups = []
     while number:
         number, group = divmod(number, 10_000)
@@ -40,6 +41,7 @@ def _whole(number: int) -> str:
 
 
 def _group(number: int) -> str:
+    """Return a number below 10,000 in Chinese financial numerals."""
     said, skipped = "", False
     for place in range(3, -1, -1):
         digit = number // 10**place % 10

@@ -16,5 +16,6 @@ def write_anything() -> None:
 
 
 def _as_json(error: UnicodeError) -> tuple[str, int]:
+    """Replace unencodable characters with JSON escapes; a codec error handler."""
     assert isinstance(error, UnicodeEncodeError)
     return json.dumps(error.object[error.start : error.end])[1:-1], error.end

@@ -61,6 +61,7 @@ def adds_nothing(typed: str | None, *alike: str) -> bool:
 
 
 def _bare(typed: str) -> str:
+    """Return only the text's letters and digits, case- and width-folded."""
     return "".join(c for c in clean_line(normalize_width(typed)).casefold() if c.isalnum())
 
 
@@ -84,6 +85,7 @@ def _visible(typed: str) -> str:
 
 
 def _is_picture(c: str) -> bool:
+    """Return whether a character is an emoji, symbol or emoji selector."""
     return c != "" and (category(c) in ("So", "Sk") or c == "\ufe0f")
 
 

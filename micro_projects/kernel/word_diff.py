@@ -71,6 +71,7 @@ def words(text: str) -> list[str]:
 
 
 def _told(pairs: Iterable[_Pair]) -> Iterator[Change]:
+    """Convert (old, new) pairs to `Change` spans."""
     for out, put in _stretches(pairs):
         shown: list[tuple[Kind, str]] = [("same", out)] if out == put else [("gone", out), ("new", put)]
         yield from (Change(kind, text) for kind, text in shown if text)
@@ -127,6 +128,7 @@ def _compared(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_P
 
 
 def _middle(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pair]:
+    """Yield (old, new) spans for two token sequences whose common ends were trimmed."""
     a = b = 0
     for x, y in [*_kept(old, new, steps), (len(old), len(new))]:
         if (x, y) != (a, b):

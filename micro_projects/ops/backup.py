@@ -217,6 +217,7 @@ def _mends(engine: Engine, token: str, new: bytes, old: bytes) -> bool:
 
 
 def _restore_files(kept: Path, engine: Engine) -> None:
+    """Copy the stored files from beside the database backup `kept` into the configured storage."""
     _copy_files(Folder(kept.with_name("files")), storage.store(), engine)
 
 
@@ -229,6 +230,7 @@ def _go_on(app: Flask) -> Log | None:
 
 
 def _open(engine: Engine) -> sqlite3.Connection:
+    """Open a plain `sqlite3` connection to the engine's database file."""
     return sqlite3.connect(str(engine.url.database))
 
 
@@ -270,6 +272,7 @@ def _restore_postgres(engine: Engine, kept: Path) -> None:
 
 
 def _check_log(engine: Engine) -> None:
+    """Raise `Refused` if the public log in this database fails verification."""
     with Session(engine) as session:
         for finding in log_findings(session):
             raise Refused(NOT_WHOLE, what=finding.what)

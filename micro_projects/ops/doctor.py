@@ -54,6 +54,7 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
 
 
 def _place(app: Flask) -> Iterator[Finding]:
+    """Yield findings about the installation: settings, database, schema, disks, clock and key permissions."""
     settings = app.extensions["settings"]
     yield from (Finding("settings", said) for said in misspelt(os.environ))
     for fault in schema.faults(db.engine):
@@ -103,6 +104,7 @@ def _disks(settings: Settings) -> Iterator[Finding]:
 
 
 def _server() -> Iterator[Finding]:
+    """Yield a finding if PostgreSQL's durability settings are off."""
     from micro_projects.db import postgresql
 
     with db.engine.connect() as connection:

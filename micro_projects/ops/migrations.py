@@ -54,6 +54,7 @@ def upgrade(engine: Engine, to: str = "head") -> None:
 
 
 def _upgrade(engine: Engine, to: str) -> None:
+    """Run the migrations once, with a short lock timeout on PostgreSQL."""
     with engine.connect() as connection:
         if engine.dialect.name != "sqlite":
             event.listen(connection, "begin", _impatiently)
@@ -62,10 +63,12 @@ def _upgrade(engine: Engine, to: str) -> None:
 
 
 def _impatiently(connection: Connection) -> None:
+    """Set a 500 ms lock timeout for the current transaction."""
     connection.exec_driver_sql("SET LOCAL lock_timeout = '500ms'")
 
 
 def _in_use() -> type[Exception]:
+    """Return psycopg's lock timeout exception class."""
     from psycopg.errors import LockNotAvailable  # psycopg is not loaded for SQLite
 
     return LockNotAvailable
@@ -168,6 +171,7 @@ def _speaks(trigger: Trigger, remade: set[str]) -> bool:
 
 
 def _code(operations: ops.UpgradeOps | ops.DowngradeOps, context: MigrationContext) -> str:
+    """Render Alembic operations as Python source."""
     return render_python_code(
         operations, render_as_batch=True, migration_context=context, render_item=_render
     )
@@ -187,6 +191,7 @@ def _later(operations: ops.UpgradeOps) -> str:
 
 
 def _guards(new: list[Trigger], changed: list[Trigger]) -> str:
+    """Render a migration's trigger constants: GUARDS, GUARDED, REPLACED and BEFORE."""
     parts = (
         ("GUARDS", _statements([*new, *changed])),
         ("GUARDED", _named(new)),
@@ -197,6 +202,7 @@ def _guards(new: list[Trigger], changed: list[Trigger]) -> str:
 
 
 def _statements(triggers: list[Trigger]) -> str:
+    """Render the triggers' SQL as a dict literal by dialect."""
     lines = []
     for dialect in ("sqlite", "postgresql"):
         lines.append(f'    "{dialect}": [')
@@ -206,10 +212,12 @@ def _statements(triggers: list[Trigger]) -> str:
 
 
 def _named(triggers: list[Trigger]) -> str:
+    """Render the triggers as a list literal of (name, table)."""
     return "[\n" + "\n".join(f'    ("{t.name}", "{t.table}"),' for t in triggers) + "\n]"
 
 
 def _render(kind: str, item: Any, context: Any) -> str | Literal[False]:
+    """Render the custom column types as plain SQLAlchemy ones; False selects Alembic's default."""
     if kind == "type" and isinstance(item, UtcDateTime):
         return "sa.DateTime(timezone=True)"
     if kind == "type" and isinstance(item, MoneyType):
@@ -220,6 +228,7 @@ def _render(kind: str, item: Any, context: Any) -> str | Literal[False]:
 def _same_type(
     context: Any, inspected: Any, column: Any, inspected_type: Any, column_type: Any
 ) -> bool | None:
+    """Compare column types for Alembic: False means unchanged, None selects its default comparison."""
     # Both databases report these custom types as their underlying type, which is not a change.
     return False if isinstance(column_type, UtcDateTime | MoneyType) else None
 

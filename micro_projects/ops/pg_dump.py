@@ -36,6 +36,7 @@ def restore(engine: Engine, file: Path) -> None:
 
 
 def _run(program: str, engine: Engine, arguments: list[str], options: dict[str, str] | None = None) -> None:
+    """Run a PostgreSQL client program against the engine's database. Raises `Refused` if it is missing or fails."""
     from psycopg.conninfo import make_conninfo
 
     given = engine.dialect.create_connect_args(engine.url)[1]

@@ -30,6 +30,7 @@ def is_later(engine: Engine) -> bool:
 
 
 def _revision(engine: Engine) -> str:
+    """Return the database's Alembic revision, or "" if it has none."""
     if not inspect(engine).has_table("alembic_version"):
         return ""
     with engine.connect() as connection:
@@ -53,6 +54,7 @@ def faults(engine: Engine) -> list[str]:
 
 
 def _moved(database: str | None) -> Iterator[str]:
+    """Yield an error message if this SQLite database is being, or was, moved to PostgreSQL."""
     if sqlite.is_closed(database):
         yield (
             "the district was moved from here to PostgreSQL: give the address it was moved to. "

@@ -106,6 +106,7 @@ def move(source: Engine, url: str) -> list[Proved]:
 
 
 def _target(url: str) -> Engine:
+    """Create the engine for the destination. Raises `Refused` if `url` is not a valid PostgreSQL URL."""
     if url.startswith("postgresql+psycopg://"):
         with suppress(ArgumentError, ValueError):
             return create_engine(url, hide_parameters=True)
@@ -142,15 +143,18 @@ They are dropped for the copy because some are circular; recreating them checks 
 
 
 def _each(into: Connection, statement: str, named: Sequence[Sequence[str]]) -> None:
+    """Execute a statement template once for each sequence of names."""
     for names in named:
         into.exec_driver_sql(statement.format(*names))
 
 
 def _quoted(into: Connection, table: sa.Table) -> str:
+    """Return the table's quoted name for raw SQL."""
     return into.dialect.identifier_preparer.format_table(table)
 
 
 def _copy(rows: Connection, into: Connection, table: sa.Table) -> Proved:
+    """Copy one table to PostgreSQL and return the checksum of the source rows."""
     columns = ", ".join(into.dialect.identifier_preparer.format_column(one) for one in table.columns)
     driver = into.connection.driver_connection
     assert driver is not None
@@ -163,6 +167,7 @@ def _copy(rows: Connection, into: Connection, table: sa.Table) -> Proved:
 
 
 def _read(connection: Connection, table: sa.Table) -> Proved:
+    """Read one table and return its checksum."""
     seen = _Seen(table.name)
     for row in _rows(connection, table):
         seen.add(row)
@@ -182,6 +187,7 @@ class _Seen:
         self.name, self.count, self.sum = name, 0, 0
 
     def add(self, row: list[Any]) -> None:
+        """Add a row to the checksum."""
         self.count += 1
         short = [
             hashlib.sha256(one).digest() if type(one) is bytes and len(one) > LONG else one for one in row
@@ -189,6 +195,7 @@ class _Seen:
         self.sum += int.from_bytes(hashlib.sha256(repr(short).encode()).digest())
 
     def proved(self) -> Proved:
+        """Return the table's name, row count and checksum."""
         return Proved(self.name, self.count, f"{self.sum % 2**256:064x}")
 
 

@@ -35,6 +35,7 @@ def migrate_to_serve() -> None:
 
 
 def _bring_up() -> None:
+    """Apply pending migrations, and rebuild the derived data if needed."""
     if upgrade() or _is_renewed():
         derive()
 

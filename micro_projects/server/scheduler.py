@@ -186,6 +186,7 @@ _going: ContextVar[_Going] = ContextVar("tick")
 
 
 def _tick(going: _Going) -> int:
+    """Run due items in rounds, oldest first, until none is left; return how many were done."""
     left: set[tuple[str, Due]] = set()  # items not done in this pass; a new due time makes a new item
     until: dict[str, datetime] = {}  # an item due "now" could return with a new key in every round
     with going.app.app_context(), _set(_going, going), _set(meanwhile, None):
@@ -214,6 +215,7 @@ def _tick(going: _Going) -> int:
 
 @contextmanager
 def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
+    """Set a context variable for the duration of the block."""
     token = variable.set(value)
     try:
         yield
@@ -222,6 +224,7 @@ def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
 
 
 def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
+    """Return all due (item, job) pairs, oldest first, recording the jobs that fail to list theirs."""
     db.session.rollback()
     every = []
     read: Read = {}
@@ -291,6 +294,7 @@ def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
 
 
 def _there(job: Job) -> Exists:
+    """Return a job's `among` condition as an EXISTS expression."""
     condition = job.among() if callable(job.among) else job.among
     return condition if isinstance(condition, Exists) else exists().where(condition)
 
@@ -307,6 +311,7 @@ def _turn(there: Exists) -> tuple[bool, bool, int]:
 
 
 def _do(job: Job, due: Due) -> bool:
+    """Run one item through `piece`, `ahead` and `run`; return whether it was completed. Errors are logged."""
     going = _going.get()
     try:
         while _one_piece(job, due):
@@ -333,10 +338,12 @@ def _do(job: Job, due: Due) -> bool:
 
 
 def _is_done(job: Job, due: Due) -> bool:
+    """Return whether the item already has a completion record."""
     return db.session.get(DueWork, (job.name, due.key)) is not None
 
 
 def _one_piece(job: Job, due: Due) -> bool:
+    """Run the job's `piece` once in its own transaction, and return whether it did any work."""
     if job.piece is None:
         return False
     with begin_write() as at:
@@ -348,6 +355,7 @@ class _Claimed(Exception):  # noqa: N818 - an answer, not an error
 
 
 def _claim(work: DueWork) -> None:
+    """Insert an item's completion record. Raises `_Claimed` if another process already did."""
     db.session.add(work)
     try:
         db.session.flush()

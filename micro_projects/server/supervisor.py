@@ -96,11 +96,13 @@ def serve(app: Flask) -> int:
 
 
 def _signal(children: set[int], what: signal.Signals) -> None:
+    """Send a signal to each child process."""
     for pid in children:
         os.kill(pid, what)
 
 
 def _fork(work: Callable[[], None]) -> int:
+    """Run `work` in a forked child process and return its pid."""
     pid = os.fork()
     if pid:
         return pid
@@ -109,6 +111,7 @@ def _fork(work: Callable[[], None]) -> int:
 
 
 def _run(work: Callable[[], None]) -> NoReturn:
+    """Run `work` in a child process, then exit with its status."""
     code = 1
     try:
         work()
@@ -154,6 +157,7 @@ def _load_dictionaries() -> None:
 
 
 def _web(app: Flask, settings: Settings) -> None:
+    """Run Gunicorn with the configured addresses, workers and threads."""
     compiler.own_process = True
     options: dict[str, Any] = {
         "bind": [f"{where}:{settings.port}" for where in _addresses(settings)],
@@ -197,6 +201,7 @@ def _holds_loopback(listen: str) -> bool:
 
 
 def _greeting(settings: Settings) -> str:
+    """Return the startup message: the local URL and, for a demo, its accounts."""
     lines = [f"http://127.0.0.1:{settings.port}"]
     if settings.demo:
         lines += [
@@ -263,6 +268,7 @@ def signer(app: Flask) -> None:
 
 
 def _told_to_stop() -> threading.Event:
+    """Return an event that SIGTERM sets, and ignore SIGINT in this process."""
     stop = threading.Event()
     signal.signal(signal.SIGTERM, lambda *_: stop.set())
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent sends SIGTERM instead

@@ -45,6 +45,7 @@ def decoded(data: bytes) -> str:
 
 
 def _encodings(data: bytes) -> tuple[str, ...]:
+    """Return the encodings to try, judging by the BOM and NUL bytes; empty for binary data."""
     if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         return ("utf-16",)
     start = data[:4096]
@@ -75,6 +76,7 @@ def cut(text: str, mark: str) -> list[list[str]]:
 
 
 def _rows(text: str, mark: str) -> Iterator[list[str]]:
+    """Yield the CSV rows, using a sentinel line to detect an unclosed quote."""
     end = "" if text.endswith(("\n", "\r")) else "\n"
     reader = csv.reader(io.StringIO(f"{text}{end}{_END}", newline=""), delimiter=mark)
     number = 0

@@ -145,6 +145,7 @@ def is_in_yuan(sheet: Sheet, row: int, place: int) -> bool:
 
 
 def _below(found: Headings) -> Iterable[Sequence[Value]]:
+    """Return the sheet's rows below the headings."""
     return found.sheet.rows[found.below :]
 
 
@@ -155,6 +156,7 @@ def _named(sheets: tuple[Sheet, ...], table: Table) -> tuple[Sheet, ...]:
 
 
 def _missing(table: Table, required: set[str], best: Headings | None) -> Refused:
+    """Return the error that lists the required columns missing from the best heading row."""
     found = best.places.keys() if best else set()
     missing = "、".join(c.heading for c in table.columns if c.key in required and c.key not in found)
     wanted = "、".join(column.heading for column in table.columns)
@@ -194,6 +196,7 @@ def _on(sheet: Sheet, names: Mapping[str, tuple[str, int]], required: set[str]) 
 
 
 def _one(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Headings:
+    """Read row `at` as a single-row heading."""
     written = {
         place: cell for place, cell in enumerate(sheet.rows[at]) if isinstance(cell, str) and cell.strip()
     }
@@ -267,10 +270,12 @@ def _says_who_sent_it(above: Sequence[Value], below: Sequence[Value]) -> bool:
 
 
 def _is_data(cell: Value) -> bool:
+    """Return whether a cell looks like data rather than a heading: not text, or containing three digits in a row."""
     return not isinstance(cell, str) or _NUMBER.search(cell) is not None
 
 
 def _text(row: Sequence[Value], at: int) -> str:
+    """Return the stripped text at a column index, or "" if the cell is absent or not text."""
     cell = row[at] if at < len(row) else ""
     return cell.strip() if isinstance(cell, str) else ""
 

@@ -115,10 +115,12 @@ def _as_text(value: Value, written: ColumnFormat) -> tuple[str, bool]:
 
 
 def _day_words(value: date) -> str:
+    """Format a date as ``YYYY-MM-DD``."""
     return value.isoformat()[:10]
 
 
 def _identity(value: Value, written: ColumnFormat) -> str:
+    """Parse an ID number, verifying a national one's check digit; "" for a placeholder. Raises `CellError`."""
     bare, sure = _as_text(value, written)
     if bare.casefold() in _NONE:
         return ""
@@ -149,6 +151,7 @@ def telephone(typed: str) -> str:
 
 
 def _phone(value: Value, written: ColumnFormat) -> str:
+    """Parse a single phone number; "" for a placeholder. Raises `CellError` if it is invalid."""
     bare, _ = _as_text(value, written)
     if bare.casefold() in _NONE:
         return ""
@@ -162,6 +165,7 @@ def _phone(value: Value, written: ColumnFormat) -> str:
 
 
 def _day(value: Value, _: ColumnFormat) -> date:
+    """Parse a single date, year first. Raises `CellError` if it is invalid or ambiguous."""
     if isinstance(value, datetime):
         return value.date()
     if isinstance(value, date):
@@ -186,6 +190,7 @@ def why_no_day(typed: str, which: str, counted: str, other: str) -> str:
 
 
 def _day_or(words: frozenset[str], value: Value, written: ColumnFormat) -> date | None:
+    """Parse a date, or return None if the cell is one of `words`."""
     return None if isinstance(value, str) and compact(value) in words else _day(value, written)
 
 
@@ -215,6 +220,7 @@ def money(value: Value, heading: str = "") -> Money | None:
 
 
 def _require_one(value: Value, why: str) -> None:
+    """Raise `CellError` if the cell holds two separate numbers."""
     if isinstance(value, str) and _TWO_NUMBERS.search(value):
         raise CellError(why, text.clean_line(value))
 
@@ -233,10 +239,12 @@ def _scale(typed: str, heading: str) -> int:
 
 
 def _amount(value: Value, written: ColumnFormat) -> Money | None:
+    """Parse an amount using the unit in the column's heading."""
     return money(value, written.heading)
 
 
 def _whole(value: Value, _: ColumnFormat) -> int:
+    """Parse a non-negative integer. Raises `CellError` if it is invalid or a spreadsheet corrupted it."""
     typed = compact(value).lstrip(_APOSTROPHES)
     if isinstance(value, date) or _LIKE_DATE.fullmatch(typed):
         raise CellError(BECAME_DATE, _day_words(value) if isinstance(value, date) else typed)
@@ -250,6 +258,7 @@ def _whole(value: Value, _: ColumnFormat) -> int:
 
 
 def _household(value: Value, written: ColumnFormat) -> str:
+    """Parse a household number. Raises `CellError` if a spreadsheet turned it into a date."""
     bare, sure = _as_text(value, written)
     if not sure and _LIKE_DATE.fullmatch(bare):
         raise CellError(BECAME_DATE, bare)
@@ -257,6 +266,7 @@ def _household(value: Value, written: ColumnFormat) -> str:
 
 
 def _name(value: Value, _: ColumnFormat) -> str:
+    """Parse a person's name, dropping remarks such as （户主）. Raises `CellError` if it is invalid."""
     if not isinstance(value, str):
         raise CellError(NOT_NAME, value)
     typed = text.clean_line(value).lstrip(_APOSTROPHES)
@@ -267,6 +277,7 @@ def _name(value: Value, _: ColumnFormat) -> str:
 
 
 def _account(value: Value, written: ColumnFormat) -> str:
+    """Parse a bank account number, removing dashes. Raises `CellError` if it is invalid."""
     bare, _ = _as_text(value, written)
     number = bare.replace("-", "").removesuffix(".0")
     if not re.fullmatch(r"[0-9A-Za-z*]{4,40}", number):
@@ -275,6 +286,7 @@ def _account(value: Value, written: ColumnFormat) -> str:
 
 
 def _text(value: Value, _: ColumnFormat) -> str:
+    """Return any cell as one cleaned line of text."""
     if isinstance(value, date):
         return _day_words(value)
     if isinstance(value, float):
@@ -283,6 +295,7 @@ def _text(value: Value, _: ColumnFormat) -> str:
 
 
 def _chosen(choices: Mapping[str, Any], shown: str, without: str, value: Value, _: ColumnFormat) -> Any:
+    """Return the value of the choice that the cell names. Raises `CellError` listing `shown` if there is none."""
     typed = _folded(value, without)
     if typed not in choices:
         raise CellError(NOT_CHOICE, _text(value, _), choices=shown)
@@ -290,6 +303,7 @@ def _chosen(choices: Mapping[str, Any], shown: str, without: str, value: Value, 
 
 
 def _folded(word: Value, without: str) -> str:
+    """Normalise a choice word for comparison, dropping the characters in `without`."""
     plain = compact(word).casefold().replace("~", "-")
     return "".join(c for c in (plain[:1] if re.fullmatch(r"\d\.0+", plain) else plain) if c not in without)
 

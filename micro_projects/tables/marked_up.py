@@ -63,6 +63,7 @@ class _Tables(HTMLParser):
         self._count = 0
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        """Start a table, row or cell, or add a line break."""
         said = dict(attrs)
         if tag in ("table", "ss:table"):
             self._end_cell()
@@ -79,12 +80,14 @@ class _Tables(HTMLParser):
             self._cell.append("\n")
 
     def _begin_row(self, at: int) -> None:
+        """Start a row, padding with empty rows up to the one-based index `at` if it is given."""
         rows = self._open[-1].rows
         while at and len(rows) < at - 1 and len(rows) < MOST_CELLS:
             rows.append([])
         rows.append([])
 
     def _begin_cell(self, said: dict[str, str | None]) -> None:
+        """Start a cell with these attributes, skipping spanned columns and recording any merge."""
         rows, merged, spanned = self._open[-1]
         row, top = rows[-1], len(rows) - 1
         at = min(_number(said.get("ss:index"), 0), WIDEST)
@@ -100,6 +103,7 @@ class _Tables(HTMLParser):
         self._cell = []
 
     def _end_cell(self) -> None:
+        """Append the current cell to its row. Raises `Refused` if the table is too big."""
         if self._cell is None:
             return
         row = self._open[-1].rows[-1]
@@ -109,10 +113,12 @@ class _Tables(HTMLParser):
         require(self._count <= MOST_CELLS and len(row) <= 2 * WIDEST, TOO_MANY)
 
     def handle_data(self, data: str) -> None:
+        """Add text to the current cell."""
         if self._cell is not None:
             self._cell.append(data)
 
     def handle_endtag(self, tag: str) -> None:
+        """End the current cell or table."""
         if tag in _CELLS or tag in _ROWS:
             self._end_cell()
         elif tag in ("table", "ss:table") and self._open:
@@ -121,4 +127,5 @@ class _Tables(HTMLParser):
 
 
 def _number(typed: str | None, default: int) -> int:
+    """Parse a numeric attribute, or return `default` if it is absent or invalid."""
     return int(typed) if typed and typed.isascii() and typed.isdigit() and len(typed) < 8 else default

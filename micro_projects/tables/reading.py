@@ -209,6 +209,7 @@ class _Reader:
         return len(filled) == 1 and number in self.bands
 
     def _value(self, column: Column, cell: Value, written: ColumnFormat) -> Any:
+        """Parse one cell. Raises `CellError` if it is invalid, a formula error, or empty but required."""
         if cell == "" or (isinstance(cell, str) and not cell.strip()):
             if column.required and not column.may_be_empty:
                 raise CellError(EMPTY_BELOW if self.before.get(column.key) else EMPTY)
@@ -262,10 +263,12 @@ class _Reader:
 
 
 def _cell(row: Sequence[Value], at: int) -> Value:
+    """Return the cell at a column index, or "" if the row is too short."""
     return row[at] if at < len(row) else ""
 
 
 def _few(numbers: Sequence[int]) -> str:
+    """Format the first ten numbers as a list, with an ellipsis if there are more."""
     shown = "、".join(map(str, numbers[:10]))
     return shown if len(numbers) <= 10 else f"{shown}…"
 

@@ -88,6 +88,7 @@ def sheets(data: bytes) -> tuple[Sheet, ...]:
 
 
 def _sheet(sheet: object, bare: Sequence[tuple[int, int]]) -> Sheet:
+    """Convert a calamine sheet, marking the formulas at `bare` as having no result."""
     import python_calamine as calamine
 
     assert isinstance(sheet, calamine.CalamineSheet)
@@ -156,6 +157,7 @@ def _order(workbook: bytes, relations: bytes) -> list[str]:
 
 
 def _require_small(body: bytes) -> None:
+    """Raise `Refused` (413) if a worksheet's XML spans more than `MOST_CELLS` cells."""
     rows = max((int(row) for row in _ROW.findall(body)), default=1)
     far = max((_column(letters) for letters in set(_FAR.findall(body))), default=26)
     require(rows * far <= MOST_CELLS, TOO_MUCH)
@@ -170,6 +172,7 @@ def _without_result(body: bytes) -> Iterator[tuple[int, int]]:
 
 
 def _column(letters: bytes) -> int:
+    """Convert column letters to a one-based number (A is 1)."""
     number = 0
     for letter in letters:
         number = number * 26 + letter - 64

@@ -31,6 +31,7 @@ def as_csv(headings: Sequence[str], rows: Iterable[Sequence[Cell]], encoding: st
 
 
 def _text(cell: str) -> str:
+    """Escape a CSV text cell so that it is read as neither a formula nor a long number."""
     return f"\t{cell}" if cell.isdigit() and len(cell) > LONGEST else rows.quoted(cell)
 
 
@@ -40,6 +41,7 @@ def as_xlsx(headings: Sequence[str], rows: Iterable[Sequence[Cell]]) -> bytes:
 
 
 def _workbook(headings: Sequence[str], rows: Sequence[Sequence[Cell]]) -> bytes:
+    """Build the XLSX file with fitted column widths and a frozen heading row."""
     import openpyxl
     from openpyxl.utils import get_column_letter
 

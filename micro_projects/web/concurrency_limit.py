@@ -46,6 +46,7 @@ def acquire_slot() -> Iterator[None]:
 
 
 def _take() -> None:
+    """Acquire a slot, or raise `Refused` (503) after `PATIENCE` seconds."""
     require(_seats.acquire(timeout=PATIENCE), BUSY)
 
 

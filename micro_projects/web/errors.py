@@ -123,6 +123,7 @@ All other times are deadlines, shown as 24:00 rather than 0:00 of the next day.
 
 
 def _shown(name: str, value: Any) -> Any:
+    """Format the refusal placeholder `name` for display, translating text values."""
     if isinstance(value, Money):
         return str(value)
     if isinstance(value, datetime):
@@ -133,6 +134,7 @@ def _shown(name: str, value: Any) -> Any:
 
 
 def _fill(text: str, facts: dict[str, Any]) -> str:
+    """Fill a message's placeholders with `facts`, if it has any."""
     return text % facts if "%(" in text else text
 
 

@@ -124,6 +124,7 @@ def _complete(response: Response, why: Sequence[str] = (), said: Sequence[str] =
 
 
 def _squeezed(text: str) -> str:
+    """Remove all whitespace, for comparing texts."""
     return "".join(text.split())
 
 

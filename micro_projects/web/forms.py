@@ -80,6 +80,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
 
 
 def _is_given_back(field: UnboundField) -> bool:
+    """Return whether a field is a long text to redisplay after an error: not pasted rows and not a secret."""
     secret = (field.kwargs.get("render_kw") or {}).get("autocomplete") == "off"
     return issubclass(field.field_class, TextAreaField) and not (
         secret or issubclass(field.field_class, RowsField)
@@ -95,6 +96,7 @@ def long_names(kind: type[Form] = Form) -> set[str]:
 
 
 def _is_far(typed: object) -> bool:
+    """Return whether the value is a date more than `YEARS_AHEAD` years from today."""
     if not isinstance(typed, date):
         return False
     day = typed.date() if isinstance(typed, datetime) else typed
@@ -117,12 +119,14 @@ def said_wrong(form: Form) -> list[str]:
 
 @cache
 def _messages(spoken: str) -> NullTranslations:
+    """Return the translations of form messages for a language code."""
     if spoken == "en":
         return catalogue()  # untranslated messages keep WTForms' English
     return Translations.load(messages_path(), [Locale.parse(LOCALES[spoken])], domain="wtforms")
 
 
 def _line(value: Any) -> Any:
+    """Clean a single-line text field's value."""
     return text.clean_line(value) if isinstance(value, str) else _no_file(value)
 
 
@@ -137,6 +141,7 @@ def capitals(value: Any) -> Any:
 
 
 def _prose(value: Any) -> Any:
+    """Clean a multi-line text field's value."""
     return text.clean_paragraphs(value) if isinstance(value, str) else _no_file(value)
 
 
@@ -146,6 +151,7 @@ def _no_file(value: Any) -> Any:
 
 
 def _as_typed(value: Any) -> Any:
+    """Return the value unchanged."""
     return value
 
 
@@ -219,6 +225,7 @@ class MoneyField(Field):  # type: ignore[misc]  # the library has no types
     widget = TextInput()
 
     def _value(self) -> str:
+        """Return the text to display: the raw input, or else the formatted amount."""
         if self.raw_data:
             return str(self.raw_data[0])
         return self.data.plain() if isinstance(self.data, Money) else ""

@@ -89,6 +89,7 @@ def forget_submissions() -> None:
 
 
 def _is_known(what: str, now: datetime) -> bool:
+    """Return whether this submission is a duplicate in mode `what`, storing its digest in ``g.sent``."""
     digest = _digest(what)
     g.sent = digest.hex()
     before = db.session.connection().execute(*_when(digest)).scalar()
@@ -101,11 +102,13 @@ _NOTE = insert(_SENT)
 
 @built_once
 def _when(sent: bytes) -> Select[datetime]:
+    """Select the time at which a submission digest was recorded."""
     return select(_SENT.c.at).where(_SENT.c.digest == sent)
 
 
 @built_once
 def _forget(sent: bytes, before: datetime) -> Delete:
+    """Build a DELETE for this digest and for some of those recorded earlier than `before`."""
     old = select(_SENT.c.digest).where(_SENT.c.at < before).order_by(_SENT.c.at).limit(FORGOTTEN).subquery()
     return delete(_SENT).where(
         _SENT.c.digest.in_(select(old).union_all(select(type_coerce(sent, LargeBinary))))
@@ -113,6 +116,7 @@ def _forget(sent: bytes, before: datetime) -> Delete:
 
 
 def _digest(what: str) -> bytes:
+    """Hash the request's path, form data and files with its page token or session, by mode `what`."""
     if what == PAGE and re.fullmatch("[0-9a-f]{64}", request.form.get(FIRST, "")):
         return bytes.fromhex(request.form[FIRST])
     ours = {"csrf_token", ONCE}
@@ -123,6 +127,7 @@ def _digest(what: str) -> bytes:
 
 
 def _size(file: FileStorage) -> int:
+    """Return an upload's size in bytes and rewind it."""
     size = file.stream.seek(0, 2)
     file.stream.seek(0)
     return size

@@ -116,6 +116,7 @@ def note(one: Note) -> str:
 
 
 def _cell(value: Any, kind: Kind) -> str:
+    """Format a parsed cell value for the preview."""
     if isinstance(value, str) and value in kind.words:
         return kind.words[value]
     if isinstance(value, bool):
@@ -140,5 +141,6 @@ class Reads:
 
 
 def _filled(why: str, facts: Mapping[str, Any]) -> str:
+    """Translate a message and fill its placeholders with `facts`."""
     said = str(_(why))
     return said % dict(facts) if facts else said

@@ -38,5 +38,6 @@ def last_leaving() -> str:
 
 
 def _times() -> int:
+    """Return the sign-out counter from the cookie; 0 if it is absent or invalid."""
     said = request.cookies.get(_COOKIE, "")
     return int(said) if re.fullmatch("[0-9]{1,9}", said) else 0

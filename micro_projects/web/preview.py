@@ -84,10 +84,12 @@ class WouldPublish:
 
 
 def _zones(at: datetime) -> tuple[datetime, datetime]:
+    """Return the time in its own zone and in UTC."""
     return at, at.astimezone(UTC)
 
 
 def _without(value: Any, moments: set[str]) -> Any:
+    """Replace each of the timestamps `moments` in nested data with "now", so that the digest is stable."""
     if isinstance(value, dict):
         return {str(name): _without(one, moments) for name, one in value.items()}
     if isinstance(value, list | tuple):
@@ -154,6 +156,7 @@ def _without_numbers(would: Sequence[WouldPublish]) -> None:
 
 
 def _were_read(would: Sequence[WouldPublish], read: Sequence[str]) -> bool:
+    """Return whether the disclosures' summaries equal the texts that the user saw offline."""
     return [text.clean_paragraphs(one.sentence.chinese()) for one in would] == [
         text.clean_paragraphs(line) for line in read
     ]
@@ -188,10 +191,12 @@ def kept_file(field: str) -> dict[str, Any] | None:
 
 
 def _signer() -> URLSafeTimedSerializer:
+    """Return the serializer that signs upload tokens."""
     return URLSafeTimedSerializer(str(current_app.secret_key), salt="preview-file")
 
 
 def _who() -> str | None:
+    """Return the signed-in person's id as text, or None."""
     person = get_actor_or_none()
     return str(person.person_id) if person else None
 

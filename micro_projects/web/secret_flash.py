@@ -55,5 +55,6 @@ def take_back(at: str, now: datetime) -> None:
 
 
 def _box() -> SecretBox:
+    """Return the cipher for session secrets, keyed from SECRET_KEY."""
     key = f"handed {current_app.extensions['settings'].secret_key}".encode()
     return SecretBox(hashlib.sha256(key).digest())

@@ -16,28 +16,33 @@ from micro_projects.web.i18n.locale import Counted, catalogue, language
 
 @pass_eval_context
 def _gettext(evaluated: EvalContext, message: str, /, **values: Any) -> str:
+    """Translate a template message, escaping it and filling its placeholders."""
     found = message if not message or language() == "zh" else catalogue().gettext(message)
     return _filled(evaluated, found, values)
 
 
 @pass_eval_context
 def _ngettext(evaluated: EvalContext, one: str, many: str, num: int, /, **values: Any) -> str:
+    """Translate a template message with plural forms, escaping it and filling its placeholders."""
     found = catalogue().ngettext(one, many, num)
     return _filled(evaluated, found, {"num": num, **values})
 
 
 @pass_eval_context
 def _pgettext(evaluated: EvalContext, context: str, message: str, /, **values: Any) -> str:
+    """Translate a template message within a context, escaping it and filling its placeholders."""
     return _filled(evaluated, str(catalogue().pgettext(context, message)), values)
 
 
 @pass_eval_context
 def _npgettext(evaluated: EvalContext, context: str, one: str, many: str, num: int, /, **values: Any) -> str:
+    """Translate a template message with a context and plural forms, escaping and filling it."""
     found = str(catalogue().npgettext(context, one, many, num))
     return _filled(evaluated, found, {"num": num, **values})
 
 
 def _filled(evaluated: EvalContext, found: str, values: dict[str, Any]) -> str:
+    """Resolve a translated message's inline plurals, escape it and fill its placeholders."""
     if type(found) is Counted:
         found = found.agreeing(values)
     text = _safe(found) if evaluated.autoescape else found

@@ -44,6 +44,7 @@ def zipped(files: Iterable[tuple[str, bytes]]) -> Iterator[bytes]:
 
 
 def _member(path: str) -> zipfile.ZipInfo:
+    """Return a ZIP entry with a fixed timestamp and permissions."""
     member = zipfile.ZipInfo(path, BEGINNING)
     member.create_system, member.external_attr = UNIX, A_FILE
     return member

@@ -117,6 +117,7 @@ def tell_next(announcement: Announcement, now: datetime) -> None:
 
 
 def _left_out(announcement: Announcement, entries: Sequence[int]) -> Iterable[int]:
+    """Return those of the roll `entries` that the announcement skips."""
     if not announcement.but:
         return ()
     return delivery_hooks.find_excluded_recipients(announcement.but, announcement.subject_id, entries)
@@ -125,6 +126,7 @@ def _left_out(announcement: Announcement, entries: Sequence[int]) -> Iterable[in
 def _by_message(
     announcement: Announcement, told: Sequence[int], facts: canonical.Value, now: datetime
 ) -> None:
+    """Queue the announcement for those of the people in `told` who have an address on a configured channel."""
     reached = reached_by(told, ADDRESSES)
     if not reached:
         return
@@ -197,6 +199,7 @@ def _wanted(
 
 
 def _line(one: Letter, url: str) -> dict[str, Any]:
+    """Return a notification as an outgoing message line, generic if it is private."""
     facts: Any = canonical.load(one.facts.encode())
     if facts.get("private"):
         return rules.discreet(facts, one.at)
@@ -237,6 +240,7 @@ def send_phone_code(person_id: int, phone: str, code: str, until: datetime, now:
 def _dispatch(
     key: str, channel: str, lines: list[canonical.Value], until: datetime | None, now: datetime
 ) -> dict[str, object]:
+    """Return the column values of a new queued `Dispatch`, without its recipient."""
     return {
         "key": key,
         "channel": channel,

@@ -63,6 +63,7 @@ def configured(settings: Settings) -> Mapping[str, Send]:
 
 
 def _mail(settings: Settings, to: str, message: Message) -> None:
+    """Send a message by SMTP. Raises `NotTaken` on failure, or if the password would be sent unencrypted."""
     server = urlsplit(settings.smtp_url)
     mail = EmailMessage()
     mail["From"], mail["To"], mail["Subject"] = settings.mail_from, to, message.subject
@@ -90,11 +91,13 @@ def _mail(settings: Settings, to: str, message: Message) -> None:
 
 
 def _sms(settings: Settings, to: str, message: Message) -> None:
+    """Send a message through the SMS gateway."""
     token = {"Authorization": f"Bearer {settings.sms_token}"} if settings.sms_token else {}
     _post(settings.sms_url, {"id": message.key, "phone": to, "text": message.text}, token)
 
 
 def _wecom(settings: Settings, to: str, message: Message) -> None:
+    """Send a message to one WeCom user."""
     if to.startswith("@"):  # "@all" would reach the entire organisation
         raise NotTaken("no account of one person", for_good=True)
     asked = {"corpid": settings.wecom_corp, "corpsecret": settings.wecom_secret}
@@ -113,6 +116,7 @@ def _wecom(settings: Settings, to: str, message: Message) -> None:
 
 
 def _robot(settings: Settings, to: str, message: Message) -> None:
+    """Post a message to the WeCom group whose webhook key is `to`."""
     body = {"msgtype": "text", "text": {"content": message.text}}
     _post(f"{settings.wecom_url}/cgi-bin/webhook/send", body, {}, {"key": to})
 

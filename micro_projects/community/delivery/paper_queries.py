@@ -98,6 +98,7 @@ def printed(announcement: Announcement, at: datetime) -> list[OnPaper]:
 
 
 def _slips_of(key: Any) -> list[ColumnElement[bool]]:
+    """Return the conditions for the printed slips of the announcement with this key."""
     return [Dispatch.channel == PAPER, Dispatch.key.startswith(key + "-")]
 
 
@@ -122,6 +123,7 @@ def open_below(paths: Sequence[str], now: datetime) -> list[Open]:
 def _open_below(
     below: Sequence[str], now: datetime, *, channels: tuple[str, ...]
 ) -> Select[Announcement, Place, int]:
+    """Build the query for `open_below`."""
     return (
         select(Announcement, Place, func.count(RollEntry.id))
         .join(Place, Place.id == Announcement.place_id)

@@ -51,12 +51,14 @@ def print_slips(place: str) -> Any:
 
 
 def _announcement(where: Place) -> Announcement:
+    """Return the active announcement named in the form. Raises `Refused` if there is none."""
     return require_found(
         paper_queries.announcement(where.id, request.form.get("occasion", ""), now()), rules.NO_SUCH_OCCASION
     )
 
 
 def _moment(typed: str) -> datetime:
+    """Parse a print batch's ISO time. Raises `Refused` if it is invalid."""
     try:
         return datetime.fromisoformat(typed).astimezone(UTC)
     except (ValueError, OverflowError):
@@ -64,6 +66,7 @@ def _moment(typed: str) -> datetime:
 
 
 def _file(where: Place, made: bytes) -> Response:
+    """Return the PDF as an uncached download."""
     answer = Response(made, mimetype="application/pdf")
     save_as(answer, f"{where.code}-notices.pdf")
     answer.headers["Cache-Control"] = "no-store"
@@ -71,6 +74,7 @@ def _file(where: Place, made: bytes) -> Response:
 
 
 def _page(where: Place, extra: Sequence[str] = ()) -> str:
+    """Render the notice slips page with the error lines `extra`."""
     return render_template(
         "community/delivery/slips.html",
         place=where,
@@ -83,6 +87,7 @@ def _page(where: Place, extra: Sequence[str] = ()) -> str:
 
 
 def _mine(code: str) -> Place:
+    """Return the area with this code. Raises `Refused` (403) unless the user may print its slips."""
     place = places.place(code)
     require(may(get_actor(), "delivery.print", place.id, place.path), NOT_ALLOWED)
     return place

@@ -102,6 +102,7 @@ def replaces(later: Mapping[str, Any], earlier: Mapping[str, Any]) -> bool:
 
 
 def _names_a_meeting(facts: Mapping[str, Any]) -> bool:
+    """Return whether a message's facts include a meeting time."""
     return any(isinstance(one, dict) and "moment" in one for one in facts.values())
 
 

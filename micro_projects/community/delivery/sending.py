@@ -89,6 +89,7 @@ class _Taken(NamedTuple):
 
 
 def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
+    """Claim the due messages and compose them, expiring stale ones and deferring those in quiet hours."""
     addresses, codes = queries.addresses(due), queries.codes(due)
     taken, lines = [], _still_to_say(due, at)
     for one in due:
@@ -147,6 +148,7 @@ def _ask(channels: Mapping[str, Send], one: _Taken) -> NotTaken | None:
 
 
 def _note(one: Dispatch, no: NotTaken | None, at: datetime) -> None:
+    """Record a send's result (`no` is the failure, if any): sent, retry later or abandoned."""
     one.error = str(no) if no else ""
     if one.sealed is not None:
         one.error = one.error.partition(" ")[0]  # some providers echo the message, including the code
@@ -162,6 +164,7 @@ def _note(one: Dispatch, no: NotTaken | None, at: datetime) -> None:
 
 
 def _end(one: Dispatch, state: str) -> None:
+    """Put a message into a final state and discard its encrypted code."""
     one.state, one.next_at, one.sealed = state, None, None
 
 
@@ -201,6 +204,7 @@ def _fitted(channel: str, texts: Sequence[tuple[str, str]], base_url: str) -> st
 
 
 def _joined(channel: str, texts: Sequence[tuple[str, str]], more: int, base_url: str) -> str:
+    """Join (text, URL) pairs into a message body, mentioning how many `more` were left out."""
     said = [f"{text}\n{base_url}{url}" if url else text for text, url in texts]
     if more:
         said.append(_(_MORE) % {"number": more, "url": f"{base_url}/letters"})

@@ -62,6 +62,7 @@ def choose() -> Any:
 
 
 def _said(channel: str, phone: str) -> str:
+    """Return a channel's label, showing the last digits of the phone number for SMS."""
     name = str(_(rules.CHANNELS[channel]))
     return (
         _("%(channel)s，发到尾号 %(tail)s 的手机", channel=name, tail=phone[-4:])

@@ -157,6 +157,7 @@ def _encode_jpeg(picture: Image.Image, width: int) -> bytes:
 
 
 def _run_job(job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
+    """Load the plugins, enter the sandbox and decode the image from stdin."""
     warnings.simplefilter("ignore")
     load_plugins(job["format"])
     confine_process(job["cpu_seconds"], job["memory_bytes"])

@@ -76,6 +76,7 @@ def read_exif(body: bytes) -> Mapping[str, Any]:
 
 
 def _ask_decoder(body: bytes, widths: Sequence[int]) -> tuple[dict[str, Any], bytes]:
+    """Run the decoder and return its JSON header and remaining output. Raises `Refused` on any failure."""
     image_format = rules.detect_image_format(body)
     require(image_format, rules.NOT_A_PHOTO)
     job = {
@@ -97,6 +98,7 @@ def _ask_decoder(body: bytes, widths: Sequence[int]) -> tuple[dict[str, Any], by
 
 
 def _run_decoder(job: Mapping[str, Any], body: bytes) -> bytes:
+    """Run the decoder subprocess on the image and return its raw output."""
     # -S and -P: neither start-up hooks of installed packages nor the application's folder are loaded.
     with subprocess.Popen(  # nosec B603
         [sys.executable, "-S", "-P", DECODER, json.dumps(job)],
@@ -147,5 +149,6 @@ def _build_environment() -> dict[str, str]:
 
 
 def _report_failure(reason: str) -> Refused:
+    """Log a decoder failure and return the error to raise."""
     _log.warning("the image decoder failed: %.300r", reason)
     return Refused(rules.DECODER_FAILED)

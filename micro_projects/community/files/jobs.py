@@ -38,10 +38,12 @@ def unnamed(now: datetime) -> Iterator[Due]:
 
 
 def _listed(due: Due) -> list[str]:
+    """Scan the storage for orphaned files, before the write lock is taken."""
     return _left(due.due_at)
 
 
 def _left(now: datetime) -> list[str]:
+    """Return the orphaned files to delete; only destroyed ones during the grace period after a restore."""
     left = queries.left_over(_before())
     if left and journal.was_done("log.succeed", now - SPARED):
         return sorted(queries.destroyed().intersection(left))
@@ -58,6 +60,7 @@ def sweep(due: Due, now: datetime, listed: Sequence[str] | None = None) -> None:
 
 
 def _discard(left: Sequence[str]) -> None:
+    """Delete these storage entries, logging any failure."""
     try:
         for name in left:
             storage.discard_old(name)

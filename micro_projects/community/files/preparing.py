@@ -145,6 +145,7 @@ def taken(*prepared: Prepared | None) -> Iterator[None]:
 
 
 def _only(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refusal) -> None:
+    """Raise `Refused` unless the upload's detected type is one of `kinds`; rewinds the stream."""
     head = stream.read(16)
     stream.seek(0)
     require(head, rules.EMPTY)
@@ -154,6 +155,7 @@ def _only(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refusal) -> None:
 def _stored(
     media: str, bodies: dict[str, bytes], main: bytes, width: int | None = None, height: int | None = None
 ) -> Prepared:
+    """Store the parts under a new token; `main` is the part whose size and hash are recorded."""
     token = storage.new_token()
     storage.write(token, bodies)
     return Prepared(token, media, len(main), hashlib.sha256(main).digest(), width, height)

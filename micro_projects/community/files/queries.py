@@ -57,10 +57,12 @@ def openable(token: str, by: Actor | None) -> File:
 
 @built_once
 def _with_only_for(token: str) -> Executable:
+    """Select a file by token, with the id of its sole permitted reader, if any."""
     return select(File, _only_for()).where(File.token == token)
 
 
 def _only_for() -> ColumnElement[int]:
+    """Return the SQL expression for a file's sole permitted reader; NULL if it is unrestricted."""
     return func.coalesce(
         *(file_hooks.select_sole_file_reader(kind) for kind in file_hooks.select_sole_file_reader.kinds()),
         null(),
@@ -108,6 +110,7 @@ def by_ids(ids: Iterable[int | None]) -> dict[int, File]:
 
 @built_once
 def _by_ids(ids: list[int]) -> Select[File]:
+    """Select the files with these ids."""
     return select(File).where(File.id.in_(ids))
 
 

@@ -136,12 +136,14 @@ class Folder:
         return ""
 
     def _places(self) -> Iterator[Path]:
+        """Yield the directory of every stored or half-written file."""
         for shelf in self.root.iterdir() if self.root.is_dir() else ():
             if shelf.is_dir() and len(shelf.name) == 2:
                 yield from shelf.iterdir()
 
 
 def _sync(directory: Path) -> None:
+    """Flush a directory's entries to disk."""
     handle = os.open(directory, os.O_RDONLY)
     try:
         os.fsync(handle)
@@ -216,6 +218,7 @@ class Bucket:
         return "" if there else f"there is no bucket {self.name} at {told.storage_endpoint}"
 
     def _touched(self) -> dict[str, float]:
+        """Return the latest modification time of each token's objects."""
         found: dict[str, float] = {}
         for one in self._listed(self._prefix):
             token = f"/{one.object_name}".split("/")[-2]
@@ -224,10 +227,12 @@ class Bucket:
         return found
 
     def _listed(self, below: str) -> list[Any]:
+        """Return all objects under a key prefix."""
         with self._asking():
             return list(self._client.list_objects(self.name, below, recursive=True))
 
     def _key(self, token: str) -> str:
+        """Return the key prefix of a file's parts."""
         return f"{self._prefix}{checked(token)[:2]}/{token}/"
 
     @cached_property

@@ -58,6 +58,7 @@ def write_at_once(acts: Iterable[tuple[Actor, str, Subject]], at: datetime) -> N
 def _row(
     by: Actor, act: str, ref: Subject | None, at: datetime, on_behalf_of: int | None, facts: dict[str, Any]
 ) -> dict[str, Any]:
+    """Return the column values of an audit entry."""
     where = belongs(ref, facts)
     return {
         "at": at,
@@ -82,6 +83,7 @@ def new_subject(kind: str, code: str, place_id: int, path: str, cycle_id: int | 
 
 @cache
 def _swap(model: Any) -> Update:
+    """Build the compare-and-swap UPDATE for a model's state."""
     table: Table = model.__table__
     from_source = update(table).where(
         table.c.id.in_(bindparam("the_rows")), table.c.state == bindparam("from_state")

@@ -52,6 +52,7 @@ def belongs(ref: Subject | None, facts: dict[str, Any]) -> Belongs:
 
 
 def _leads(row: Any) -> Belongs:
+    """Follow a row's foreign keys to the nearest subject or area."""
     for way in WAYS:
         value = getattr(row, way, None)
         if value is None:
@@ -68,16 +69,19 @@ def _leads(row: Any) -> Belongs:
 
 @cache
 def _subjects() -> frozenset[str]:
+    """Return the kinds that have a subject row."""
     return frozenset(kind.KIND for kind in IsSubject.__subclasses__())
 
 
 @cache
 def _by_table() -> dict[str, Any]:
+    """Return all model classes by table name."""
     return {mapper.local_table.name: mapper.class_ for mapper in Base.registry.mappers}  # type: ignore[attr-defined]
 
 
 @cache
 def _subject_tables() -> frozenset[str]:
+    """Return the names of the tables that extend the subject table."""
     return frozenset(name for name, kind in _by_table().items() if issubclass(kind, IsSubject))
 
 

@@ -36,6 +36,7 @@ def transitions() -> Iterator[Finding]:
 
 
 def _life(machine: Machine, key: int, state: str, moves: list[Move]) -> Iterator[Finding]:
+    """Yield findings where one row's audited transitions break its state machine or do not end at `state`."""
     what = f"{machine.kind} {key}"
     if state not in machine.states:
         yield Finding(STUCK, f"{what}: nothing leads out of {state!r}, the table does not know it")
@@ -59,6 +60,7 @@ def _life(machine: Machine, key: int, state: str, moves: list[Move]) -> Iterator
 
 
 def _moves() -> dict[tuple[str, int], list[Move]]:
+    """Return all audited transitions in order, by (kind, id)."""
     found: dict[tuple[str, int], list[Move]] = defaultdict(list)
     kinds = {machine.kind for machine in MACHINES.values()}
     query = select(

@@ -34,6 +34,7 @@ def moved_lately(model: type[HasState]) -> Callable[[datetime], object]:
 
 @built_once
 def _moved(since: datetime, now: datetime, *, model: type[HasState]) -> Executable:
+    """Select the model's rows whose state changed between `since` and `now`."""
     query = select(column("id", Integer), model.state, model.state_since)
     return query.where(model.state_since > since, model.state_since <= now)
 

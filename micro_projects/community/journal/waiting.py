@@ -63,5 +63,6 @@ def value(name: str, now: datetime) -> datetime | date:
 
 
 def _name(kind: str, by: timedelta) -> str:
+    """Return the parameter name for an offset, such as ``at_m3600`` for one hour ago."""
     seconds = round(by.total_seconds())
     return f"{kind}_{'m' if seconds < 0 else 'p'}{abs(seconds)}"

@@ -59,6 +59,7 @@ def _write(
     now: datetime,
     least: int = rules.ORDINARY,
 ) -> None:
+    """Serialise and send a notification of at least weight `least`, or add it to the current batch."""
     weight = max(least, rules.weight(sentence.facts, now))
     if sentence.entry:  # store only a reference: notifications are immutable, and the entry may be redacted
         sentence = Sentence(rules.DISCLOSED, {"entry": sentence.entry})
@@ -113,6 +114,7 @@ def _post(messages: Iterable[_Message]) -> None:
 
 
 def _into_inboxes(messages: Iterable[_Message]) -> None:
+    """Insert a `Letter` row for every recipient of these messages."""
     if rows := [one.said | {"person_id": person} for one in messages for person in one.people]:
         db.session.connection().execute(_PUT, rows)
 

@@ -30,6 +30,7 @@ def unread(person_id: int) -> int:
 
 @built_once
 def _unread(person_id: int) -> Select[int]:
+    """Select the number of a person's unread notifications."""
     return select(func.count()).where(Letter.person_id == person_id, Letter.read_at.is_(None))
 
 
@@ -93,6 +94,7 @@ def inbox(person_id: int, before: int, limit: int) -> Sequence[Shown]:
 
 @built_once
 def _inbox(person_id: int, limit: int) -> Select[*tuple[Any, ...]]:
+    """Select a person's newest notifications with their followed subjects."""
     return (
         select(
             Letter.id,
@@ -179,6 +181,7 @@ def followers(subject_id: int) -> set[int]:
 
 @built_once
 def _followers(subject_id: int) -> Select[int]:
+    """Select the ids of a subject's current followers."""
     return select(Follow.person_id).where(Follow.subject_id == subject_id, Follow.stopped_at.is_(None))
 
 
@@ -189,6 +192,7 @@ def follows(person_id: int, subject_id: int) -> bool:
 
 @built_once
 def _follows(person_id: int, subject_id: int) -> Select[int]:
+    """Select a row if the person currently follows the subject."""
     own = (Follow.person_id == person_id, Follow.subject_id == subject_id)
     return select(Follow.person_id).where(*own, Follow.stopped_at.is_(None))
 

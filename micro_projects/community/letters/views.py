@@ -37,6 +37,7 @@ def inbox() -> Any:
 
 
 def _text(row: queries.Shown) -> str:
+    """Return a notification's text in the request's language."""
     return format_message(_(row.msgid), row.facts, language())
 
 
@@ -83,10 +84,12 @@ def unfollow(kind: str, code: str) -> Any:
 
 
 def _back(subject: SubjectRow) -> str:
+    """Return the form's local `next` URL, or else the subject's page."""
     return same_site(request.form.get("next"), _where(subject))
 
 
 def _where(subject: SubjectRow) -> str:
+    """Return the URL of a subject's page, or of the inbox if it has none."""
     known = (
         letter_hooks.describe_subjects(subject.kind, [subject.id])
         if letter_hooks.describe_subjects.is_implemented(subject.kind)

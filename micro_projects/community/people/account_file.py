@@ -163,6 +163,7 @@ def in_turns(lines: Iterable[RoleLine]) -> Iterator[list[RoleLine]]:
 
 
 def _day(cell: object) -> date | None:
+    """Return a cell as a date, or None if it is blank or invalid."""
     if isinstance(cell, date):
         return cell
     try:

@@ -40,6 +40,7 @@ def take_up(
 
 
 def _person(by: Actor, line: RoleLine, hashes: Mapping[str, str], now: datetime) -> int:
+    """Find or create the line's person, and their account if the line has a login; return the person id."""
     said = Newcomer(line.name, line.national_id, line.phone)
     person_id = person_for(by, said, now)
     if line.login and db.session.get(Account, person_id) is None:

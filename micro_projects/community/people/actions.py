@@ -38,6 +38,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def _unpadded(length: int) -> str:
+    """Return `length` random bytes as unpadded base64."""
     return b64encode(secrets.token_bytes(length)).decode().rstrip("=")
 
 

@@ -35,6 +35,7 @@ def may_be_one_name(typed: str, known: str) -> bool:
 
 
 def _read_alike(one: str, other: str) -> bool:
+    """Return whether two names share their pinyin initials; true if either has none."""
     these, those = initials(one), initials(other)
     return not (these and those) or bool(these & those)
 

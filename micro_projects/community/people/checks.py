@@ -84,6 +84,7 @@ def holders() -> Iterator[Finding]:
 
 
 def _holds(terms: list[_Term], by: frozenset[str], step: Step) -> bool:
+    """Return whether one of the terms gave a role in `by` at the transition's date and area."""
     roles = by.union(*(STANDS_FOR.get(role, ()) for role in by))
     day = step.at.astimezone(ZONE).date()
     return any(
@@ -96,6 +97,7 @@ def _holds(terms: list[_Term], by: frozenset[str], step: Step) -> bool:
 
 
 def _steps() -> Iterator[Step]:
+    """Yield every audited transition made by a person, in order."""
     query = (
         select(
             JournalEntry.at,
@@ -180,6 +182,7 @@ def require_own_key() -> None:
 
 
 def _opened() -> list[bool]:
+    """Return whether the master key unwraps the first and the last data key; empty if there are none."""
     query = select(PersonKey.wrapped).where(PersonKey.wrapped.is_not(None)).limit(1)
     ends = [db.session.scalar(query.order_by(by)) for by in (PersonKey.person_id, PersonKey.person_id.desc())]
     return [queries.vault().fits(wrapped) for wrapped in ends if wrapped]

@@ -261,6 +261,7 @@ def _password() -> str:
 
 
 def _read(file: Path) -> bytes:
+    """Read a file, stopping just past the import size limit."""
     with file.open("rb") as opened:
         return opened.read(tables.LARGEST + 1)
 
@@ -274,6 +275,7 @@ def _known_places() -> dict[str, int]:
 
 
 def _say(notes: Sequence[str]) -> None:
+    """Print each note to stderr."""
     for one in notes:
         click.echo(one, err=True)
 

@@ -67,6 +67,7 @@ def by_phone(said: Sequence[Said | None]) -> list[int | None]:
 
 
 def _by_phone(said: Sequence[Said]) -> list[int | None]:
+    """Return the unique person matching each entry's phone and name, or None, for one batch."""
     vault = queries.vault()
     forms = [{vault.index("phone", form) for form in phone_forms(one.phone)} for one in said]
     number = get_alias(PersonSecret, "number")

@@ -125,12 +125,14 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
 
 
 def _may_go(person_id: int, now: datetime) -> bool:
+    """Return whether a person can be merged away: they hold no role and took part in nothing."""
     return not require_found(queries.actor(person_id, now), rules.NO_PERSON).holdings and not has_acted(
         person_id
     )
 
 
 def _frozen_on(person_id: int) -> dict[str, Frozen]:
+    """Return a person's frozen roll entries by round code, for unfinished rounds."""
     told = people_hooks.list_frozen_roll_entries.emit(person_id)
     return {code: Frozen(*one) for some in told for code, one in some.items()}
 
@@ -160,6 +162,7 @@ def _keep_vote(kept: int, double: int, entry_ids: set[int], now: datetime) -> No
 
 
 def _enrol(kept: int, double: int, now: datetime) -> None:
+    """Remove the duplicate's roll entry, recreating it for `kept` if they have none."""
     entry = queries.entry_of(double)
     if entry is None:
         return

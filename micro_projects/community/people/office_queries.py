@@ -123,6 +123,7 @@ def offices_of(person_id: int, now: datetime) -> Sequence[Office]:
 
 
 def _offices(which: ColumnElement[bool], now: datetime) -> Sequence[Office]:
+    """Return the current roles that match the condition `which`."""
     today = now.astimezone(ZONE).date()
     query = (
         select(Person.public_name, RoleHolding.role, Place.code, RoleHolding.from_on, RoleHolding.until_on)

@@ -81,5 +81,6 @@ def sweep() -> None:
 
 
 def _folder() -> Path:
+    """Return the directory of pending files."""
     folder: Path = current_app.extensions["settings"].common / "pending"
     return folder

@@ -73,6 +73,7 @@ def signed_in(person_id: int, epoch: int, now: datetime, *, alone: bool = False)
 
 
 def _actor_of(person_id: int, rows: Sequence[Any]) -> Actor | None:
+    """Build an `Actor` from the rows of `_select_actor`; None if the person does not exist."""
     name = next((r[2] for r in rows if r[0] == "-"), None)
     if name is None:
         return None
@@ -86,16 +87,19 @@ def _actor_of(person_id: int, rows: Sequence[Any]) -> Actor | None:
 
 
 def _actor(person_id: int, now: datetime) -> tuple[Executable, dict[str, Any]]:
+    """Return the cached statement and parameters that load an actor."""
     today = now.astimezone(ZONE).date()
     return _actor_as_text(db.engine.dialect.name), {"person_id": person_id, "today": today}
 
 
 @cache
 def _actor_as_text(dialect: str) -> Executable:
+    """Return `_select_actor` precompiled for the database dialect."""
     return as_text(_select_actor, db.engine.dialect, person_id=Integer(), today=Date())
 
 
 def _select_actor(person_id: int, today: date) -> CompoundSelect[Any]:
+    """Select a person, their roles and their roll entry as one UNION; the first column marks the row type."""
     roles = (
         select(RoleHolding.role, RoleHolding.place_id, Place.path, literal(0).label("entry"))
         .join(Place, Place.id == RoleHolding.place_id)
@@ -132,6 +136,7 @@ def account(login: str) -> Account | None:
 
 @built_once
 def _open_account(logins: Collection[str]) -> Select[Account]:
+    """Select the open accounts with these logins."""
     return select(Account).where(Account.login.in_(logins), Account.closed_at.is_(None))
 
 
@@ -152,6 +157,7 @@ def attempts(keys: Sequence[bytes], since: datetime) -> list[datetime]:
 
 @built_once
 def _attempts(keys: Sequence[bytes], since: datetime) -> Select[datetime]:
+    """Select the times of the attempts under these keys after `since`."""
     return select(SignInAttempt.at).where(SignInAttempt.key.in_(keys), SignInAttempt.at > since)
 
 
@@ -180,6 +186,7 @@ def holders(path: str, now: datetime, roles: Sequence[str] = ()) -> Sequence[Hol
 def _holders(
     today: date, paths: Sequence[str], roles: Sequence[str], *, every: bool
 ) -> Select[*tuple[Any, ...]]:
+    """Build the query for `holders`; `every` disables the role filter."""
     return (
         select(
             RoleHolding.id,

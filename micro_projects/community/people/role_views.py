@@ -52,6 +52,7 @@ def place_roles(place: str) -> Any:
 
 
 def _page(place: Place, **forms: Any) -> str:
+    """Render an area's roles page; `forms` passes a submitted form and its errors."""
     blank = {"giving": GiveRole, "ending": EndRole, "closing": CloseAccount}
     made = {name: forms.get(name) or form(None, prefix=name) for name, form in blank.items()}
     terms = term_queries.terms_in(place.id, now())
@@ -167,6 +168,7 @@ def close_account(place: str) -> Any:
 
 
 def _whose(place: Place, person_id: int) -> str:
+    """Render the page that confirms whose account will be closed."""
     require_closable(get_actor(), place, person_id, now())
     return render_template(
         "community/people/close_account.html",
@@ -219,6 +221,7 @@ def reset_password(place: str) -> Any:
 
 
 def _choices(terms: list[term_queries.RoleTerm]) -> list[SelectChoice]:
+    """Return select choices for role terms, distinguishing equal names by login."""
     names = told_apart(
         [f"{_(rules.ROLES[h.role])} · {h.name}" for h in terms], [h.login or "—" for h in terms]
     )
@@ -226,10 +229,12 @@ def _choices(terms: list[term_queries.RoleTerm]) -> list[SelectChoice]:
 
 
 def _back(place: Place) -> Any:
+    """Redirect to the area's roles page."""
     return redirect(url_for("people.place_roles", place=place.code), 303)
 
 
 def _mine(code: str) -> Place:
+    """Return the area with this code. Raises `Refused` (403) unless the user may grant roles there."""
     place = places.place(code)
     require(may(get_actor(), "people.give_role", place.id, place.path), NOT_ALLOWED)
     return place

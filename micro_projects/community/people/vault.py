@@ -79,4 +79,5 @@ class Vault:
         return hmac.digest(self._index, f"{kind}:{value.strip().upper()}".encode(), "sha256")
 
     def _data_key(self, wrapped: bytes) -> AESGCM:
+        """Unwrap a data key and return its cipher."""
         return AESGCM(self._wrap.decrypt(wrapped[:12], wrapped[12:], b"person"))

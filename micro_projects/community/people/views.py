@@ -56,6 +56,7 @@ def sign_in_post() -> Any:
 
 
 def _checked(form: SignIn) -> Account:
+    """Return the account for the form's login and password. Raises `Refused` if they are wrong or rate-limited."""
     account = queries.account(form.login.data)
     require(two_step_views.tried(form.login.data, account, form.password.data), rules.WRONG_SIGN_IN)
     assert account is not None

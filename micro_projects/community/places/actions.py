@@ -95,6 +95,7 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
 
 
 def _put(model: type[CalendarYear | CalendarDay], version: int, rows: list[dict[str, object]]) -> None:
+    """Insert year or day rows for a calendar version."""
     if rows:
         db.session.connection().execute(insert(model).values(version_id=version), rows)
 

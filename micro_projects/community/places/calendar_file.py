@@ -118,10 +118,12 @@ def laid_over(
 
 
 def _years(days: Sequence[Day]) -> set[int]:
+    """Return the years that the days fall in."""
     return {day.on.year for day in days}
 
 
 def _works(on: date, standing: Standing) -> bool:
+    """Return whether the date is a working day in the current calendar."""
     known = standing.days.get(on)
     return known.working if known else on.weekday() < 5
 

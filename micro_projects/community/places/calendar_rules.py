@@ -135,6 +135,7 @@ def _nth_working_day(day: date, n: int, calendar: Calendar, stride: timedelta = 
 
 
 def _rests_on_provisional(first: date, last: date, calendar: Calendar) -> bool:
+    """Return whether any year from `first` to `last` is provisional."""
     return any(calendar.is_provisional(date(year, 1, 1)) for year in range(first.year, last.year + 1))
 
 
@@ -149,4 +150,5 @@ def _midnight_after(day: date, calendar: Calendar) -> datetime:
 
 
 def _at(day: date, local: time, calendar: Calendar) -> datetime:
+    """Return a local date and time as UTC."""
     return datetime.combine(day, local, calendar.zone).astimezone(UTC)

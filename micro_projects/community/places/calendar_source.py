@@ -111,10 +111,12 @@ def _load_special_days(year: int) -> Mapping[date, tuple[bool, str]]:
 
 
 def _announced(day: date) -> Row:
+    """Return a day according to the official holiday notice."""
     working, name = _load_special_days(day.year).get(day, (day.weekday() < 5, ""))
     return Row(day, working, name, ANNOUNCED, provisional=False)
 
 
 def _stand_in(day: date) -> Row:
+    """Return a provisional day: Monday to Friday are worked, except holidays with fixed dates."""
     name = _FIXED.get((day.month, day.day), "")
     return Row(day, not name and day.weekday() < 5, name, STAND_IN, provisional=True)

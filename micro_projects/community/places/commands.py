@@ -64,6 +64,7 @@ def import_calendar(
 
 
 def _read_table(book: tables.Workbook, columns: Sequence[str]) -> list[calendar_file.Day]:
+    """Parse a calendar table, printing its notes and exiting on errors."""
     read = tables.read(book, calendar_file.CALENDAR, said.told_in(calendar_file.CALENDAR, columns))
     days, faults = calendar_file.read(read.rows)
     for one in read.notes:
@@ -76,6 +77,7 @@ def _read_table(book: tables.Workbook, columns: Sequence[str]) -> list[calendar_
 
 
 def _say(changes: calendar_file.Changes) -> None:
+    """Print the days that an import changes, and the totals."""
     for day in changes.changed:
         click.echo(f"{day.on} {_('上班') if day.working else _('放假')} {day.name}")
     for day in changes.gone:

@@ -133,10 +133,12 @@ def _thinned(points: Sequence[Spot], step: int) -> list[Spot]:
 
 
 def _path(points: Sequence[Spot]) -> str:
+    """Return SVG path data through the points."""
     return "M" + " ".join(f"{x} {y}" for x, y in points)
 
 
 def _main(polygons: Sequence[Polygon]) -> Polygon:
+    """Return the polygon with the largest outer ring."""
     return max(polygons, key=lambda polygon: doubled_area(polygon[0]))
 
 
@@ -188,6 +190,7 @@ def _beside(dot: Dot, to: Projection) -> list[Dot]:
 
 
 def _covers(dot: Dot, taken: dict[tuple[int, int], Dot]) -> bool:
+    """Return whether a marker would overlap one already placed."""
     column, row = dot.x // APART, dot.y // APART
     near = (taken.get((column + dx, row + dy)) for dx in (-1, 0, 1) for dy in (-1, 0, 1))
     return any(n is not None and max(abs(n.x - dot.x), abs(n.y - dot.y)) < APART for n in near)

@@ -79,6 +79,7 @@ def edition(map_id: int) -> Edition:
 
 @lru_cache(maxsize=64)
 def _edition(database: str, map_id: int) -> Edition:
+    """Load and draw a map version; `database` only separates the cache entries."""
     row = db.session.get_one(PlaceMap, map_id)
     grids = {g.code: GridName(g.id, g.name, g.name_en) for g in queries.grids(row.place_id)}
     map_ = map_rules.read(row.geojson.encode(), grids.keys(), kept=True)

@@ -33,6 +33,7 @@ _MEND = N_("请改好文件，再上传一次；现在用的地图没有变。")
 
 
 def _refusal(code: str, why: str, mend: str = _MEND) -> Refusal:
+    """Return a 422 refusal for an invalid map; `mend` is the next step."""
     return Refusal(f"map_{code}", why, mend, 422)
 
 
@@ -199,6 +200,7 @@ def _is_wgs84(crs: Any) -> bool:
 
 
 def _json(data: bytes) -> Any:
+    """Parse UTF-8 JSON, rejecting NaN and Infinity. Raises `Refused` if it is invalid."""
     try:
         return json.loads(data.decode("utf-8-sig"), parse_constant=_no_number)
     except (ValueError, RecursionError) as wrong:
@@ -206,6 +208,7 @@ def _json(data: bytes) -> Any:
 
 
 def _no_number(word: str) -> NoReturn:
+    """Reject a non-standard JSON constant such as NaN."""
     raise ValueError(word)
 
 
@@ -220,6 +223,7 @@ class _Reading:
         self.spots: list[Spot] = []
 
     def take(self, n: int, feature: Any) -> None:
+        """Validate feature number `n` and add it as a grid, line or landmark."""
         whole = isinstance(feature, dict) and feature.get("type") == "Feature"
         require(whole, NOT_FEATURE, n=n)
         shape, about = feature.get("geometry"), feature.get("properties")
@@ -245,6 +249,7 @@ class _Reading:
             self.spots.append(Spot(name, self._positions(n, [inner])[0]))
 
     def _grid(self, n: int, code: Any, polygons: Any) -> None:
+        """Validate a grid's code and polygons, and add it."""
         require(isinstance(code, str) and code.strip(), NO_CODE, n=n)
         code = next((known for known in self.codes if known.casefold() == code.strip().casefold()), code)
         require(code in self.codes, UNKNOWN_GRID, n=n, grid=code[:40])
@@ -256,6 +261,7 @@ class _Reading:
         self.grids[code] = Grid(code, made)
 
     def _ring(self, n: int, ring: Any) -> Ring:
+        """Validate a polygon ring and return it closed."""
         points = self._positions(n, ring)
         if points[0] != points[-1]:
             points += points[:1]  # some tools omit the closing point
@@ -263,11 +269,13 @@ class _Reading:
         return points
 
     def _positions(self, n: int, listed: Any) -> tuple[Position, ...]:
+        """Validate a list of coordinates, counting them against the file's limit."""
         self.left -= len(_list(n, listed))
         require(self.left >= 0, TOO_MANY)
         return tuple(_position(n, p) for p in listed)
 
     def made(self) -> Map:
+        """Return the finished map. Raises `Refused` if it has no grids or is too wide."""
         require(self.grids, NO_GRIDS)
         made = Map(tuple(self.grids[c] for c in sorted(self.grids)), tuple(self.lines), tuple(self.spots))
         everything = [p for g in made.grids for polygon in g.polygons for ring in polygon for p in ring]
@@ -278,11 +286,13 @@ class _Reading:
 
 
 def _list(n: int, value: Any) -> list[Any]:
+    """Return `value` if it is a non-empty list, else raise `Refused` for feature number `n`."""
     require(isinstance(value, list) and value, WRONG_POSITION, n=n)
     return list(value)
 
 
 def _position(n: int, pair: Any) -> Position:
+    """Validate a coordinate pair of feature number `n` and return it in millionths of a degree."""
     require(isinstance(pair, list) and len(pair) in (2, 3), WRONG_POSITION, n=n)
     numbers = all(type(v) in (int, float) for v in pair)  # infinity fails the range check below
     require(numbers, WRONG_POSITION, n=n)
@@ -292,11 +302,13 @@ def _position(n: int, pair: Any) -> Position:
 
 
 def _around(points: list[Position]) -> Extent:
+    """Return the bounding box of the points."""
     lons, lats = [p[0] for p in points], [p[1] for p in points]
     return Extent(min(lons), min(lats), max(lons), max(lats))
 
 
 def _edges(ring: Ring) -> Iterator[tuple[Position, Position]]:
+    """Iterate over the ring's edges as pairs of positions."""
     return pairwise(ring)
 
 
@@ -340,9 +352,11 @@ def _apart(a: tuple[float, float], b: tuple[float, float]) -> float:
 
 
 def _degrees(points: tuple[Position, ...]) -> list[list[float]]:
+    """Convert positions from millionths of a degree to GeoJSON coordinates."""
     return [[lon / UNIT, lat / UNIT] for lon, lat in points]
 
 
 def _feature(kind: str, coordinates: Any, about: dict[str, str]) -> dict[str, Any]:
+    """Return a GeoJSON feature with this geometry type, coordinates and properties."""
     shape = {"type": kind, "coordinates": coordinates}
     return {"type": "Feature", "properties": about, "geometry": shape}

@@ -29,6 +29,7 @@ def bare(level: str, name: str) -> str:
 
 
 def _without_office(name: str) -> str:
+    """Strip whitespace and an office suffix such as 居委会 from an area's name."""
     return re.sub(rf"\s|({'|'.join(_OFFICES)})$", "", name)
 
 
@@ -43,6 +44,7 @@ def usual(level: str, name: str) -> str:
 
 
 def _number(said: str) -> int:
+    """Parse digits or a Chinese numeral below 100."""
     if said.isdecimal():
         return int(said)
     tens, ten, ones = said.rpartition("十")  # zh only

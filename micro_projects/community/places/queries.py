@@ -38,12 +38,14 @@ def place(code: str) -> Place:
 
 
 def _of_code(code: str) -> Place | None:
+    """Return the area with this code, or None."""
     row: Place | None = db.session.scalars(*_coded(code)).first()
     return row
 
 
 @built_once
 def _coded(code: str) -> Select[Place]:
+    """Select the area with this code."""
     return select(Place).where(Place.code == code)
 
 
@@ -60,6 +62,7 @@ def at(path: str) -> Place:
 
 @built_once
 def _at(path: str) -> Select[Place]:
+    """Select the area with this path."""
     return select(Place).where(Place.path == path)
 
 
@@ -99,6 +102,7 @@ def communities(path: str = "") -> Sequence[Place]:
 
 @built_once
 def _communities(path: str) -> Select[Place]:
+    """Select the communities in or below `path`, by code."""
     query = select(Place).where(Place.level == "community", starts_with(Place.path, path))
     return query.order_by(Place.code)
 
@@ -119,6 +123,7 @@ def directory(every: Sequence[Place]) -> list[tuple[Place, list[Place]]]:
 
 @built_once
 def _with_ids(ids: Sequence[int | None]) -> Select[Place]:
+    """Select the areas with these ids, by code."""
     return select(Place).where(Place.id.in_(ids)).order_by(Place.code)
 
 
@@ -171,6 +176,7 @@ def grids(community_id: int) -> Sequence[Place]:
 
 @built_once
 def _grids(community_id: int) -> Select[Place]:
+    """Select a community's grids in order of creation."""
     return select(Place).where(Place.parent_id == community_id, Place.level == "grid").order_by(Place.id)
 
 
@@ -189,6 +195,7 @@ def calendar() -> Calendar:
 
 @built_once
 def _calendar() -> Executable:
+    """Select the id of the newest calendar version."""
     return select(func.max(CalendarVersion.id))
 
 
@@ -204,6 +211,7 @@ def edition(version: str) -> Calendar:
 
 @lru_cache(maxsize=64)
 def _edition(database: str, version: int) -> Calendar:
+    """Load a calendar version with its predecessors; `database` only separates the cache entries."""
     edition = db.session.get_one(CalendarVersion, version)
     years = db.session.scalars(select(CalendarYear).where(CalendarYear.version_id == version)).all()
     days = db.session.scalars(select(CalendarDay).where(CalendarDay.version_id == version)).all()

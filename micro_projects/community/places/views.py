@@ -128,6 +128,7 @@ def _upload_page(community: Place, form: ImportMap) -> str:
 
 
 def _kept_by_me(code: str) -> Place:
+    """Return the community with this code. Raises `Refused` (403) unless the user may import its map."""
     community = queries.community(code)
     require(may(get_actor(), "places.import_map", community.id, community.path), NOT_ALLOWED)
     return community

@@ -199,6 +199,7 @@ def _find(names: Names, name: str, kind: str) -> tuple[Declaration[..., Any], st
 
 
 def _find_hook(name: str, kind: str) -> tuple[Declaration[..., Any], str]:
+    """Return the typed hook and registration key for an old name and kind."""
     # An announcement may name any call as "kind.name", so that hook holds all the undeclared ones.
     return _find(HOOKS, name, kind) or (delivery_hooks.find_excluded_recipients, f"{kind}.{name}")
 
@@ -207,6 +208,7 @@ class _SharedCalls(Calls):
     """Forwards to the typed hooks. Only the listeners of a program's own events are kept here."""
 
     def answer(self, name: str, kind: str, function: Callable[..., Any]) -> None:
+        """Register `function` with the typed hook. Raises `ValueError` if it is already implemented."""
         hook, key = _find_hook(name, kind)
         try:
             hook.register(key, function)
@@ -214,6 +216,7 @@ class _SharedCalls(Calls):
             raise ValueError(f"{name} for {kind} is answered twice") from None
 
     def listen(self, name: str, kind: str, function: Callable[..., Any]) -> None:
+        """Register `function` with the typed event, or locally if the event is not the application's."""
         if found := _find(EVENTS, name, kind):
             event, key = found
             event.register(key, function)
@@ -221,10 +224,12 @@ class _SharedCalls(Calls):
             super().listen(name, kind, function)
 
     def knows(self, name: str, kind: str) -> bool:
+        """Return whether the hook `name` is implemented for `kind`."""
         hook, key = _find_hook(name, kind)
         return key in hook.functions
 
     def kinds(self, name: str) -> list[str]:
+        """Return the kinds that implement the hook `name`."""
         hook, only_kind = HOOKS.get(name, (None, None))
         declared = [only_kind or key for key in hook.functions] if hook else []
         keys, suffix = delivery_hooks.find_excluded_recipients.kinds(), f".{name}"
@@ -237,6 +242,7 @@ class _SharedCalls(Calls):
         return hook.functions[key][0](*args, **kwargs)
 
     def emit(self, name: str, kind: str, *args: Any, **kwargs: Any) -> list[Any]:
+        """Call the listeners of the event `name` for `kind` and return their results."""
         if found := _find(EVENTS, name, kind):
             event, key = found
             return [listener(*args, **kwargs) for listener in event.functions.get(key, ())]

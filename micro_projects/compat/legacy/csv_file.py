@@ -88,6 +88,7 @@ def cut(content: str, mark: str) -> Iterator[tuple[int, list[str]]]:
 
 
 def _places(heading: list[str], columns: Mapping[str, tuple[str, ...]]) -> dict[str, int]:
+    """Return the index of each known column in the heading row, by key."""
     names = {also.casefold(): name for name, others in columns.items() for also in (name, *others)}
     places: dict[str, int] = {}
     for at, cell in enumerate(heading):
@@ -98,9 +99,11 @@ def _places(heading: list[str], columns: Mapping[str, tuple[str, ...]]) -> dict[
 
 
 def _heading(name: str, columns: Mapping[str, tuple[str, ...]]) -> str:
+    """Return a column's display heading."""
     others = columns[name]
     return others[0] if others else name
 
 
 def _cell(cells: list[str], at: int) -> str:
+    """Return the cleaned cell at an index, or "" if the row is too short."""
     return text.clean_line(cells[at]) if at < len(cells) else ""

@@ -122,6 +122,7 @@ def vacancies_below(place_ids: Sequence[int]) -> list[tuple[str, CouncilSeat, Va
 
 
 def _paths(place_ids: Sequence[int]) -> Sequence[str]:
+    """Return the paths of the areas with these ids."""
     return db.session.scalars(select(Place.path).where(Place.id.in_(place_ids))).all()
 
 

@@ -14,6 +14,7 @@ _OLD_NAMES = {hook: (name, kind) for name, (hook, kind) in (HOOKS | EVENTS).item
 def _build_tables(
     package: str,
 ) -> tuple[dict[tuple[str, str], Function], tuple[tuple[str, str, Function], ...]]:
+    """Return a package's old-style ``ANSWERS`` and ``LISTENS`` tables."""
     answers, listens = {}, []
     for hook, key, function in import_module(f"micro_projects.{package}.hooks").BINDINGS:
         if hook in _OLD_NAMES:

@@ -198,4 +198,5 @@ def _folded(peaks: Sequence[bytes]) -> bytes:
 
 
 def _hashes(*values: bytes) -> bool:
+    """Return whether every value has the length of a SHA-256 hash."""
     return all(len(value) == HASH_BYTES for value in values)

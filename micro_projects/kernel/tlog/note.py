@@ -238,6 +238,7 @@ def parse_key_of(line: str, kind: int) -> tuple[str, bytes]:
 
 
 def _key_parts(line: str, kind: int) -> tuple[str, str, bytes]:
+    """Split a key line into its name, hex id and key bytes. Raises `BadNote` if it is malformed."""
     parts = line.split("+", 2)
     if len(parts) != 3 or len(line) > 2 * MOST_NAME:
         raise BadNote("a key line is name+id+key")
@@ -309,6 +310,7 @@ def ed25519_verifies(public: bytes, message: bytes, signature: bytes) -> bool:
 
 
 def _decoded(raw: str | bytes) -> str:
+    """Return a note as text. Raises `BadNote` if it is too long or not UTF-8."""
     data = raw.encode(errors="surrogatepass") if isinstance(raw, str) else raw
     if len(data) > MOST_BYTES:
         raise BadNote(f"longer than {MOST_BYTES} bytes")
@@ -319,6 +321,7 @@ def _decoded(raw: str | bytes) -> str:
 
 
 def _check_text(text: str) -> None:
+    """Raise `BadNote` unless a note's text ends in a newline, has no control characters and is not too long."""
     if not text.endswith("\n"):
         raise BadNote("the text has no end")
     if any(c < " " and c != "\n" for c in text):

@@ -142,6 +142,7 @@ def hashes(data: bytes) -> Sequence[bytes]:
 
 
 def _row(level: int, there: int) -> Iterator[Tile]:
+    """Yield the tiles of one level that has `there` items, the last possibly partial."""
     full, rest = divmod(there, WIDTH)
     yield from (Tile(level, index) for index in range(full))
     if rest:

@@ -27,6 +27,7 @@ def marked(html: str) -> str:
 
 
 def _mark(piece: re.Match[str]) -> str:
+    """Return one `_PIECE` match with its Chinese text marked."""
     kept, tag, attributes, text = piece.groups()
     if kept or " lang=" in (attributes or ""):
         return piece[0]

@@ -45,6 +45,7 @@ class Counted(str):
 
 
 def _agreeing(written: str, values: Mapping[str, object]) -> str:
+    """Resolve each ``{singular|plural}`` by the value of the placeholder before it."""
     one = False
 
     def chosen(part: re.Match[str]) -> str:
@@ -59,6 +60,7 @@ def _agreeing(written: str, values: Mapping[str, object]) -> str:
 
 @cache
 def _counted(written: str) -> Counted:
+    """Return a cached `Counted` message for text with inline plurals."""
     made = Counted(_agreeing(written, {}))
     made.written = written
     return made
@@ -76,6 +78,7 @@ class _English(Translations):
 
 
 def _read(files: str) -> Translations:
+    """Merge the English ``.po`` files that match a glob into one catalogue."""
     catalogue = _English()
     for path in sorted((_FOLDER / "en").glob(files)):
         catalogue.merge(Translations(BytesIO(load_compiled(path))))

@@ -58,6 +58,7 @@ def format_message(text: str, kept: Mapping[str, Any], lang: str) -> str:
 
 
 def _keep(value: Any) -> Any:
+    """Convert a placeholder value to its stored JSON form."""
     if isinstance(value, Money):
         return {"money": value.fen}
     if isinstance(value, datetime):
@@ -70,6 +71,7 @@ def _keep(value: Any) -> Any:
 
 
 def _show(value: Any, lang: str) -> Any:
+    """Format a stored placeholder value for the language `lang`."""
     if not isinstance(value, dict):
         return value
     if "names" in value:

@@ -43,6 +43,7 @@ def run(job: Mapping[str, Any]) -> bytes:
 
 @cache
 def _fonts() -> typst.Fonts:
+    """Load only the packaged Chinese fonts."""
     import typst
 
     folder = str(pylopdf_fonts_zh_cn.sans_path().parent)

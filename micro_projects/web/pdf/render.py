@@ -61,6 +61,7 @@ def picture(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes
 
 
 def _compiled(template: str, data: Mapping[str, Any], dated: datetime, **how: Any) -> bytes:
+    """Compile a print template with sanitised `data`; `how` gives the Typst output options."""
     local = dated.astimezone(ZONE)
     stamp = [local.year, local.month, local.day, local.hour, local.minute, local.second]
     clean = _clean(dict(data))
@@ -93,10 +94,12 @@ def unprintable(data: Any) -> list[str]:
 
 
 def _named(char: str) -> str:
+    """Return a character's code point as ``U+XXXX``."""
     return f"U+{ord(char):04X}"
 
 
 def _texts(data: Any) -> Iterator[str]:
+    """Yield every string in nested data."""
     if isinstance(data, str):
         yield data
     elif isinstance(data, Mapping):
@@ -131,6 +134,7 @@ def printable(text: str) -> str:
 
 
 def _on_the_line(found: re.Match[str]) -> str:
+    """Rewrite a superscript or subscript that the fonts lack with ``^`` or ``_``."""
     if all(map(_has, found[0])):
         return found[0]
     return ("^" if found[1] else "_") + unicodedata.normalize("NFKC", found[0]) + (" " if found[2] else "")
@@ -138,6 +142,7 @@ def _on_the_line(found: re.Match[str]) -> str:
 
 @cache
 def _shape(char: str) -> str:
+    """Return what to print for a character: itself, nothing, a plainer spelling or `SUBSTITUTE`."""
     if char == "\n" or _has(char):
         return char
     return "" if _shapeless(char) else _spelled(char) or SUBSTITUTE
@@ -156,6 +161,7 @@ def _spelled(char: str) -> str:
 
 
 def _lacking(char: str) -> bool:
+    """Return whether a character would be printed as `SUBSTITUTE`."""
     return _shape(char) == SUBSTITUTE != char and not _LINE_ENDS.match(char) and char != "\t"
 
 
@@ -177,6 +183,7 @@ def drawn_secret(address: str) -> str:
 
 
 def _drawn(code: segno.QRCode) -> str:
+    """Return a QR code as inline SVG."""
     drawn: str = code.svg_inline(scale=1, border=4, omitsize=True)
     return drawn
 

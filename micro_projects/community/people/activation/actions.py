@@ -150,6 +150,7 @@ def _login(wished: str, account: Account | None) -> str:
 
 
 def _free_number() -> str:
+    """Return a random six-digit login that is not taken."""
     while True:
         number = str(secrets.randbelow(900_000) + 100_000)
         if not queries.login_taken(number):

@@ -35,6 +35,7 @@ def in_turns(place: Place, now: datetime) -> list[list[int]]:
 
 
 def _turns(all_: list[int]) -> list[list[int]]:
+    """Split person ids into batches of one transaction each."""
     return [all_[start : start + rules.AT_ONCE] for start in range(0, len(all_), rules.AT_ONCE)]
 
 
@@ -59,6 +60,7 @@ def send_to_officials(by: Actor, place: Place, person_ids: Sequence[int], now: d
 
 
 def _unsent(officials: Sequence[queries.Waiting]) -> list[int]:
+    """Return the ids of those without a valid code or a recent delivery failure."""
     return [one.person_id for one in officials if not (one.slip_until or one.undelivered)]
 
 
@@ -70,6 +72,7 @@ def send_to_asker(by: Actor, place: Place, person_id: int, now: datetime) -> Non
 def _send(
     by: Actor, place: Place, person_ids: Collection[int], now: datetime, *, waited_for: bool, life: timedelta
 ) -> int:
+    """Issue and send codes valid for `life` to the reachable people, and return the count."""
     channels = queries.reached_by(list(person_ids))
     require(channels, rules.NOT_REACHED)
     drawn = actions.draw(channels)

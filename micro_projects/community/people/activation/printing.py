@@ -52,6 +52,7 @@ def _to(found: codes.Found | None) -> str:
 
 
 def _slip(name: str, login: str, code: str) -> dict[str, Any]:
+    """Return the template data for one activation slip."""
     grouped = base32.grouped(code, GROUP)
     lead = _("用这张纸给自己的账号设一个新密码。您的账号是 %(login)s。", login=login) if login else ""
     # A URL fragment is not sent to the server, so the code stays out of logs.

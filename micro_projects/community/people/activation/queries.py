@@ -287,6 +287,7 @@ def without_account() -> ColumnElement[bool]:
 
 
 def _slip(now: datetime, of: InstrumentedAttribute[int] = Person.id) -> ColumnElement[bool]:
+    """Return the join condition for a person's currently valid activation code."""
     return and_(
         Activation.person_id == of,
         Activation.used_at.is_(None),
@@ -322,6 +323,7 @@ def whereabouts(person_ids: Sequence[int], now: datetime) -> dict[int, Found]:
 
 
 def _not_over(now: datetime) -> ColumnElement[bool]:
+    """Return the condition that a role's term is current or in the future."""
     return or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > now.astimezone(ZONE).date())
 
 

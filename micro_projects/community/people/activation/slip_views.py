@@ -121,6 +121,7 @@ def printed(place: Place, person_ids: Sequence[int]) -> Response:
 
 
 def _page(place: Place, extra: Sequence[str] = ()) -> str:
+    """Render the activation slips page with the error lines `extra`."""
     administers = may(get_actor(), "people.give_role", place.id, place.path)
     officials = codes.own_officials(get_actor(), place.path, now()) if administers else []
     waiting = [one.person_id for one in officials if not (one.slip_until or one.undelivered)]
@@ -140,6 +141,7 @@ def _page(place: Place, extra: Sequence[str] = ()) -> str:
 
 
 def _mine(code: str) -> Place:
+    """Return the area with this code. Raises `Refused` (403) unless the user may issue codes there."""
     place = places.place(code)
     require(may(get_actor(), "people.print_slips", place.id, place.path), NOT_ALLOWED)
     return place

@@ -67,6 +67,7 @@ def _typed(typed: str) -> Activation | PersonRequest:
 
 
 def _wrong(address: str) -> Refused:
+    """Record a wrong code from this IP address and return the error to raise: unknown code or rate limit."""
     limits = {f"slip|{address}": code_rules.TRIES, "slip": code_rules.ALL_TRIES}
     keys = {queries.vault().index("attempt", key): most for key, most in limits.items()}
     at = now()

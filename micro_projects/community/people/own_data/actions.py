@@ -70,6 +70,7 @@ def let_go(by: Actor, place: Place, person_id: int, now: datetime) -> None:
 
 
 def _close(person_id: int, now: datetime) -> None:
+    """Clear a person's password, contacts, two-step verification and codes, ending their sessions."""
     if (account := db.session.get(Account, person_id)) is not None:
         account.password_hash, account.epoch = "", account.epoch + 1
     _forget(person_id, rules.CONTACTS)
@@ -93,6 +94,7 @@ def forget_person(by: Actor, person_id: int, now: datetime) -> None:
 
 
 def _forget(person_id: int, kinds: tuple[str, ...]) -> None:
+    """Delete a person's fields of these kinds and their former phone numbers, and reindex their roll entry."""
     which = PersonSecret.kind.in_(kinds) | PersonSecret.kind.startswith(FORMER_PHONE)
     db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id, which))
     if (entry := queries.entry_of(person_id)) is not None:

@@ -53,6 +53,7 @@ def select_forgotten_staff(on: Day) -> Select[int]:
 
 
 def _not_needed(on: Day) -> tuple[ColumnElement[bool], ...]:
+    """Return the conditions for an unerased person with no active account and no role that still counts on `on`."""
     for_a_firm = (RoleHolding.role == "contractor") & (RoleHolding.until_on > on - FIRMS_LONGER)
     office = exists().where(
         RoleHolding.person_id == PersonKey.person_id,

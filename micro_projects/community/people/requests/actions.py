@@ -115,6 +115,7 @@ def confirm(by: Actor, place: Place, request: PersonRequest, now: datetime) -> N
 
 
 def _details(typed: Mapping[str, str]) -> Details:
+    """Convert a request's form data to resident details."""
     return Details(
         typed.get("name", ""),
         typed.get("national_id", ""),
@@ -162,6 +163,7 @@ def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
 
 
 def _decide(by: Actor, request: PersonRequest, outcome: str, reason: str | None, now: datetime) -> None:
+    """Record and audit a request's outcome, and delete its encrypted data."""
     request.decided_at, request.decided_by = now, by.person_id
     request.outcome, request.reason = outcome, reason
     request.wrapped = request.sealed = None

@@ -48,6 +48,7 @@ def person_request(place: str, token: str) -> Any:
 
 
 def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[str] | None = None) -> str:
+    """Render the page for deciding a request, with the error lines `extra`."""
     typed = requests.typed(asked)
     person_id = requests.whose(asked)
     entry = queries.entry_of(person_id) if person_id else None
@@ -116,6 +117,7 @@ def refuse_request(place: str, token: str) -> Any:
 
 
 def _mine(code: str) -> Place:
+    """Return the community with this code. Raises `Refused` (403) unless the user may decide its requests."""
     community = places.community(code)
     require(may(get_actor(), "people.decide_request", community.id, community.path), NOT_ALLOWED)
     return community

@@ -103,6 +103,7 @@ def correct_household() -> Any:
 
 
 def _asked(form: Form, kind: str) -> Any:
+    """Handle a form that requests a change of the user's name or household (`kind`)."""
     entry = require_found(queries.entry_of(get_actor().id), NO_ENTRY)
 
     def ask(at: datetime) -> None:
@@ -117,6 +118,7 @@ def _asked(form: Form, kind: str) -> Any:
 
 
 def _page(form: Form, refused: Refused | None) -> Any:
+    """Render a form for changing one's own details, with its error if any."""
     return render_template(
         "community/people/requests/own.html", form=form, extra=format_refusal_lines(refused)
     )

@@ -83,6 +83,7 @@ def counters(paths: Sequence[str]) -> list[Counter]:
 
 @built_once
 def _counters(below: Sequence[str]) -> Select[str, str, int, datetime]:
+    """Build the query for `counters`."""
     return (
         select(Place.code, Place.name, func.count(), func.min(PersonRequest.asked_at))
         .join(Place, Place.id == PersonRequest.place_id)

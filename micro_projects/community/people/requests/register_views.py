@@ -84,6 +84,7 @@ def _count(national_id: str, address: str) -> None:
 
 
 def _said() -> Newcomer:
+    """Return the identity details submitted earlier in this session. Raises `Refused` if they expired."""
     return Newcomer(*json.loads(pending_files.load_pending_file(session.get(SAID, ""), "register")))
 
 
@@ -113,6 +114,7 @@ def register_address() -> Any:
 
 
 def _asking(said: Newcomer, code: str) -> Any:
+    """Handle the address form, filing a registration request under the tracking `code`."""
     form = WhereILive()
     every = places.communities()
     form.place.choices = [
@@ -138,6 +140,7 @@ def _asking(said: Newcomer, code: str) -> Any:
 
 
 def _received(code: str) -> str:
+    """Discard the pending details, store the tracking code for display, and return that page's URL."""
     asked = require_found(requests.by_mac(codes.mac(code)), rules.NO_REQUEST)
     pending_files.drop(session.pop(SAID))
     shown = [db.session.get_one(Place, asked.place_id).name, base32.grouped(code, GROUP).replace("-", " ")]

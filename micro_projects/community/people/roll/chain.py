@@ -144,6 +144,7 @@ class Chain:
         return Ready(found, light, (), leave, ahead)
 
     def _written(self, ahead: Ahead) -> set[int | None]:
+        """Return the ids of the people whose entries are already staged."""
         query = select(RollEntry.person_id).where(
             RollEntry.place_id == self.place.id,
             RollEntry.id >= ahead.first_entry,
@@ -195,4 +196,5 @@ class Chain:
 
 
 def _lots(every: Sequence[T]) -> Iterator[Sequence[T]]:
+    """Split a sequence into batches of `LOT` items."""
     return (every[start : start + LOT] for start in range(0, len(every), LOT))

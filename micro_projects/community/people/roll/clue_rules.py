@@ -90,6 +90,7 @@ def initials(name: str) -> set[str]:
 
 @cache
 def _first_letters(character: str) -> tuple[str, ...]:
+    """Return the first letters of a Chinese character's pinyin readings, or ("?",) if it has none."""
     from pypinyin import Style, pinyin  # imported lazily to keep startup fast
 
     readings = pinyin(character, style=Style.NORMAL, heteronym=True, errors="ignore")
@@ -97,6 +98,7 @@ def _first_letters(character: str) -> tuple[str, ...]:
 
 
 def _of_household(household: str) -> list[str]:
+    """Return a household's search keys: its first and last number, or its text if it has none."""
     numbers = _numbers(household)
     if not numbers:
         return [f"house:{plain(household)}"] if household else []
@@ -136,6 +138,7 @@ def ways(word: str) -> list[Way]:
 
 
 def _as_digits(typed: str) -> Iterable[Way]:
+    """Yield the interpretations of digits as part of an ID number, phone number or birth date."""
     if len(typed) < LEAST:
         return
     yield Way(
@@ -151,6 +154,7 @@ def _as_digits(typed: str) -> Iterable[Way]:
 
 
 def _as_household(typed: str) -> list[Way]:
+    """Return the interpretations of a word as a building, room or full household number."""
     numbers = _numbers(typed)
     if len(numbers) == 1:
         return [Way((f"room:{numbers[0]}",)), Way((f"house:{numbers[0]}",))]

@@ -164,6 +164,7 @@ def _numbers_of_others(found: Comparison) -> list[Fault]:
 
 
 def _without_phone(one: Brought) -> Brought:
+    """Return a copy of the line without its phone number."""
     return Brought(replace(one.line, phone=""), one.number, None)
 
 
@@ -277,6 +278,7 @@ def known(numbers: Sequence[bytes]) -> dict[bytes, int]:
 
 
 def _elsewhere(persons: Sequence[int]) -> dict[int, There]:
+    """Return the current roll entry and community of each of these people, by person id."""
     found: dict[int, There] = {}
     for start in range(0, len(persons), 500):
         query = (
@@ -289,6 +291,7 @@ def _elsewhere(persons: Sequence[int]) -> dict[int, There]:
 
 
 def _keys(persons: Sequence[int]) -> dict[int, Key]:
+    """Return the data key and public name by person id, omitting erased people."""
     found: dict[int, Key] = {}
     for start in range(0, len(persons), 500):
         query = (

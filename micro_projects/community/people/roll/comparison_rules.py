@@ -110,6 +110,7 @@ _Pairs = list[tuple[Standing, Brought]]
 def _by_number(
     brought: Sequence[Brought], standing: Sequence[Standing]
 ) -> tuple[_Pairs, list[Brought], list[Standing]]:
+    """Pair lines and residents by ID number; return the pairs and both remainders."""
     there = {one.number: one for one in standing if one.number}
     pairs = [(there[one.number], one) for one in brought if one.number in there]
     met = {was.entry_id for was, _ in pairs}
@@ -169,6 +170,7 @@ def _may_be_same(was: Standing, now: Brought) -> bool:
 
 
 def _what_changed(was: Standing, now: Brought) -> frozenset[str]:
+    """Return which of `NAME`, `NUMBER`, `PHONE` and `MOVED` differ between a resident and their line."""
     line = now.line
     return frozenset(
         _true(
@@ -181,10 +183,12 @@ def _what_changed(was: Standing, now: Brought) -> frozenset[str]:
 
 
 def _true(*told: tuple[str, bool]) -> Iterable[str]:
+    """Yield the labels whose condition is true."""
     return (what for what, is_so in told if is_so)
 
 
 def _grew(was: Standing, now: Brought) -> bool:
+    """Return whether the line has a different age band, sex or partial ID number."""
     line = now.line
     known = part_of(line.national_id) if now.number else ""
     return (

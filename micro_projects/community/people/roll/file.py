@@ -98,6 +98,7 @@ def _grid(cells: Mapping[str, Any], grids: Mapping[str, int]) -> str:
 
 
 def _folded(name: str) -> str:
+    """Return a name without spaces, case- and width-folded."""
     return compact(name).casefold()
 
 

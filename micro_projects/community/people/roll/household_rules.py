@@ -99,6 +99,7 @@ def in_grid(door: str, grid: str) -> str:
 
 
 def _whole(door: str, home: Sequence[str]) -> str:
+    """Prefix a door number with the estate, building and staircase that it does not already include."""
     parts = [
         part + behind if part[-1:].isascii() and part[-1:].isalnum() else part
         for part, behind in zip(home, _BEHIND, strict=False)
@@ -133,17 +134,20 @@ class Spellings:
         return household
 
     def _note(self, household: str, marks: _Marks) -> None:
+        """Remember a household's spelling and location details."""
         if household not in self._marks:
             self._ways[folded(household)].append(household)
         self._marks.setdefault(household, set()).update(marks)
 
 
 def _marks(grid_id: int | None, home: Sequence[str] = ()) -> _Marks:
+    """Return the known location details of a grid and address as (position, value) pairs."""
     said = (grid_id, *(part and folded(part).removesuffix("单元") for part in home))  # zh only
     return {(at, one) for at, one in enumerate(said) if one}
 
 
 def _agree(some: _Marks, others: _Marks) -> bool:
+    """Return whether the location details `some` do not contradict `others`."""
     return not {at for at, _ in some - others} & {at for at, _ in others}
 
 
@@ -215,5 +219,6 @@ def doubts(lines: Sequence[RollLine], others: Sequence[Standing], respelt: dict[
 
 
 def _some(notes: list[Note]) -> list[Note]:
+    """Truncate warnings to `MOST_NAMED`, adding a count of the rest."""
     further = len(notes) - MOST_NAMED
     return notes[:MOST_NAMED] + ([Note(FURTHER, {"count": further})] if further > 0 else [])

@@ -74,6 +74,7 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
 
 
 def _take_off(by: Actor, entries: Sequence[int], reason: str, now: datetime) -> None:
+    """Mark these roll entries as removed for `reason`, and audit each."""
     for ids in _some(entries):
         left = update(RollEntry).where(RollEntry.id.in_(ids), RollEntry.removed_at.is_(None))
         left = left.values(removed_at=now, removed_reason=reason)
@@ -123,6 +124,7 @@ def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetim
 
 
 def _persons(by: Actor, new: Sequence[Newcomer], now: datetime) -> Iterator[int]:
+    """Bulk-insert new people with their keys and encrypted fields, and return their ids in order."""
     ids, at = bulk.reserve_ids(Person, len(new)), bulk.encode_instant(now)
     numbered = list(zip(ids, new, strict=True))
     bulk.insert_rows(
@@ -139,6 +141,7 @@ def _persons(by: Actor, new: Sequence[Newcomer], now: datetime) -> Iterator[int]
 
 
 def _secrets(of: Iterable[tuple[int, Newcomer | Mended]]) -> None:
+    """Bulk-insert the encrypted fields of (person id, record) pairs."""
     bulk.insert_rows(
         PersonSecret,
         "person_id kind ciphertext blind_index",
@@ -160,6 +163,7 @@ def _reseal(of: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> list[
 
 
 def _tell(person_ids: Sequence[int], now: datetime) -> None:
+    """Notify these people that an import changed their details."""
     if person_ids:
         people_hooks.notify_people.emit(person_ids, build_message(CORRECTED), "/account/data", now)
 
@@ -201,9 +205,11 @@ def _journal(by: Actor, act: str, facts: Iterable[tuple[int | None, str]], now: 
 
 
 def _update(statement: Any, rows: Sequence[dict[str, Any]]) -> None:
+    """Execute the statement for each parameter row, if there are any."""
     if rows:
         db.session.execute(statement, rows)
 
 
 def _some(ids: Sequence[int]) -> Iterable[Sequence[int]]:
+    """Split ids into batches of `_AT_ONCE`."""
     return (ids[start : start + _AT_ONCE] for start in range(0, len(ids), _AT_ONCE))

@@ -65,6 +65,7 @@ def _choosing(
     asked: ColumnQuestions | None = None,
     token: str = "",
 ) -> Any:
+    """Render the upload page with any row errors and column questions; return it with `status`."""
     page = render_template(
         "community/people/roll/roll_import.html",
         place=community,
@@ -101,6 +102,7 @@ def import_roll_post(place: str) -> Any:
 
 
 def _confirming(checked: Checked, renewal: Renewal, token: str, refused: Refused | None = None) -> Any:
+    """Render the preview of an import's changes, and return it with its status code."""
     found, comes = renewal.comparison, may_bring(get_actor(), renewal)
     there = len(found.gone) + len(found.changed) + len(found.older) + found.same
     page = render_template(
@@ -158,6 +160,7 @@ def confirm_roll(place: str) -> Any:
 
 
 def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> Any:
+    """Queue a large import for the background thread and redirect to its progress page."""
     said = json.dumps(read_column_choices(ROLL), ensure_ascii=False)
     leave, shown = bool(form.leave.data), form.shown.data or "-"
     with begin_write() as at:

@@ -67,6 +67,7 @@ def _tried(
     shown: str,
     chain: Chain,
 ) -> Ready:
+    """Compare, prepare and write the import, retrying up to `TRIES` times if the roll changes meanwhile."""
     tried = 0
     while True:
         found = comparing.renewal(place, lines, by)

@@ -132,6 +132,7 @@ def write_phone(person_id: int, phone: str, now: datetime) -> None:
 
 
 def _correct_number(entry: RollEntry, number: str, why: str, now: datetime) -> None:
+    """Validate a corrected ID number and its reason, and update the entry's age band and sex."""
     require(why in resident_rules.WHY_NUMBER, resident_rules.SAY_WHY)
     theirs = queries.person_with("national_id", number)
     require(theirs in (None, entry.person_id), resident_rules.NUMBER_OF_ANOTHER)
@@ -147,6 +148,7 @@ def _rename(person_id: int, name: str) -> None:
 
 
 def _seal(person_id: int, said: Details, now: datetime) -> None:
+    """Encrypt and store the non-empty name, ID number and phone, recording a replaced phone number."""
     key = require_found(queries.key_of(person_id), rules.NO_ENTRY)
     new = sealing.sealed(key, name=said.name, national_id=said.national_id, phone=said.phone)
     index = queries.vault().index("phone", said.phone)
@@ -173,4 +175,5 @@ def _given_up(person_id: int) -> list[sealing.Secret]:
 
 
 def _former(index: bytes) -> str:
+    """Return the `PersonSecret` kind for a former phone number with this blind index."""
     return FORMER_PHONE + index.hex()[:8]

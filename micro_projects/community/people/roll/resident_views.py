@@ -79,10 +79,12 @@ def add_resident_post(place: str) -> Any:
 
 
 def _grids(form: AddResident | MendResident, community: Place) -> None:
+    """Set the form's grid choices for the community."""
     form.choose(places.grids(community.id), _("不变") if isinstance(form, MendResident) else _("不知道"))
 
 
 def _adding(community: Place, form: AddResident, extra: Any = ()) -> str:
+    """Render the page for adding a resident, with the error lines `extra`."""
     _grids(form, community)
     return render_template("community/people/roll/add.html", place=community, form=form, extra=list(extra))
 

@@ -92,6 +92,7 @@ def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[li
 
 
 def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, list[Fault]]:
+    """Parse one roll row and return the line and its faults."""
     cells = row.cells
     number, household, grid = cells["national_id"], cells["household"], cells.get("grid", "")
     wrong = [Fault(row.line, _HOUSEHOLD)] if len(household) > LONGEST_HOUSEHOLD else []
@@ -114,6 +115,7 @@ def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, li
 
 
 def _home(cells: Mapping[str, str]) -> tuple[str, ...]:
+    """Return a row's estate, building, staircase and address; empty if the file has no such columns."""
     if HOME.keys().isdisjoint(cells):
         return ()
     return tuple("" if says_none(part) else part for part in (compact(cells.get(key, "")) for key in HOME))
@@ -141,6 +143,7 @@ def _known_of(number: str, today: date) -> tuple[str | None, str | None]:
 
 
 def _age(number: str, today: date) -> int | None:
+    """Return the age from a national ID number, or None if its birth date is invalid."""
     try:
         born = date(int(number[6:10]), int(number[10:12]), int(number[12:14]))
     except ValueError:

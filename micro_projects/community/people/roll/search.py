@@ -118,10 +118,12 @@ def _likeliest(ids: set[int], ways: Sequence[Sequence[Way]], led: Mapping[str, s
 
 
 def _of_way(way: Way, led: Mapping[str, set[int]]) -> set[int]:
+    """Return the ids of the entries that match all clues of one interpretation."""
     return set.intersection(*(led[clue] for clue in way.clues))
 
 
 def _fits(entry_id: int, known: Known, ways: Sequence[Way], led: Mapping[str, set[int]]) -> bool:
+    """Return whether an entry matches any of a word's interpretations, including its test."""
     return any(all(entry_id in led[clue] for clue in way.clues) and way.fits(known) for way in ways)
 
 
@@ -166,6 +168,7 @@ _Row = tuple[RollEntry, Person, str | None, str | None]
 
 
 def _rows(wanted: ColumnElement[bool]) -> dict[int, _Row]:
+    """Load the current roll entries that match `wanted`, by id, in door-to-door order."""
     query = (
         select(RollEntry, Person, Account.login, Place.name)
         .join(Person, Person.id == RollEntry.person_id)
@@ -178,6 +181,7 @@ def _rows(wanted: ColumnElement[bool]) -> dict[int, _Row]:
 
 
 def _hit(row: _Row, known: Known) -> Hit:
+    """Build a masked search result from a row and its decrypted details."""
     entry, person, login, grid = row
     phone = clue_rules.plain(known.phone)[-4:]
     return Hit(entry, person.public_name, person.token, login, grid, known.born, known.tail, phone)

@@ -49,6 +49,7 @@ def national_id() -> str:
 
 
 def _claims(client: Any, settings: Any) -> dict[str, Any]:
+    """Exchange the authorization code and return the verified claims, adding userinfo if needed."""
     metadata = client.load_server_metadata()
     require(metadata["issuer"].rstrip("/") == settings.oidc_issuer, NOT_DONE)
     expected = {

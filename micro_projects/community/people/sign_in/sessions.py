@@ -30,10 +30,12 @@ class SignedIn(UserMixin):  # type: ignore[misc]
 
 
 def _asked_of(actor: Actor) -> bool:
+    """Return whether the actor's roles require two-step verification on this installation."""
     return current_app.extensions["settings"].two_step and bool(actor.roles & OFFICES)
 
 
 def _without_offices(actor: Actor) -> Actor:
+    """Return the actor with the roles that need two-step verification moved to `resting`."""
     return replace(
         actor,
         holdings=tuple(h for h in actor.holdings if h.role not in OFFICES),

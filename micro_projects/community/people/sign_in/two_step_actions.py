@@ -79,10 +79,12 @@ def forget(person_id: int) -> None:
 
 
 def _own(person_id: int, which: ColumnElement[bool]) -> Delete:
+    """Return a DELETE of the person's secrets that match `which`."""
     return delete(PersonSecret).where(PersonSecret.person_id == person_id, which)
 
 
 def _keep(person_id: int, kind: str, value: str) -> None:
+    """Store an encrypted field for the person, without a blind index."""
     key = queries.key_of(person_id)
     assert key is not None
     sealed = queries.vault().seal(key, kind, value)
@@ -91,4 +93,5 @@ def _keep(person_id: int, kind: str, value: str) -> None:
 
 
 def _index(spare: str) -> bytes:
+    """Return the keyed hash of a recovery code."""
     return queries.vault().index(SPARE, base32.normalize_code(spare))

@@ -105,6 +105,7 @@ def sign_in_code() -> Any:
 
 
 def _half_way() -> Account | None:
+    """Return the account that recently passed the first sign-in step in this session, or None."""
     person_id, epoch, since = session.get(HALF) or (None, 0, "")
     account = db.session.get(Account, person_id) if person_id else None
     if account is None or account.epoch != epoch or account.closed_at is not None:
