@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from io import BytesIO
 
+import pytest
 from PIL import Image
 
 from makers.matters import Reported
@@ -13,6 +14,7 @@ from micro_projects.demo.visitor import Visitor
 from support.proxy import Proxy, environment, proxied
 
 __all__ = ["environment", "proxied"]
+pytestmark = pytest.mark.integration  # needs nginx
 
 
 def test_a_photo_of_12_mb_passes(in_use: Reported, proxied: Proxy) -> None:
