@@ -145,7 +145,7 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
 
 
 def _first(draw: EvaluationDraw, place_id: int, most: int) -> tuple[list[queries.Drawn], list[queries.Drawn]]:
-    """The first `most` who are still on the roll, and who was passed over for them."""
+    """Return the first `most` drawn residents who are still on the roll, and those skipped because they left it."""
     order = queries.order(draw, place_id, 2 * most)
     if sum(one.entry_id is not None for one in order) < most:
         order = queries.order(draw, place_id)
@@ -159,6 +159,7 @@ def _first(draw: EvaluationDraw, place_id: int, most: int) -> tuple[list[queries
 
 
 def _ask(made: Evaluation, chosen: list[queries.Drawn]) -> None:
+    """Store the chosen residents as invitees of the evaluation, each with a unique questionnaire code."""
     slips: set[str] = set()
     while len(slips) < len(chosen):
         slips.add(base32.generate_code(rules.SLIP))
@@ -179,7 +180,7 @@ def _ask(made: Evaluation, chosen: list[queries.Drawn]) -> None:
 
 
 def remind(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
-    """Once, in the middle of the time, those who were drawn and are silent."""
+    """Send the single reminder to invited residents who have not answered."""
     permit(by, "evaluation.remind", project.place_id, project.path)
     made.reminded_at = now
     told = build_message(notifications.REMINDED, title=project.title, at=made.closes_at)
@@ -189,7 +190,10 @@ def remind(by: Actor, project: Project, made: Evaluation, now: datetime) -> None
 
 
 def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
-    """Count and publish (E5). The first closes the project; what most did not find solved goes on as a matter."""
+    """Count an evaluation's answers and publish the result (E5).
+
+    The first evaluation closes the project; an unsolved result emits `project_judged_unsolved`.
+    """
     permit(by, "evaluation.close", project.place_id, project.path)
     pack, findings = pack_of(project), parties.open_findings(project)
     counted = queries.counted(made.id)
@@ -217,7 +221,10 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
 
 
 def _keep(made: Evaluation, drawn: Tally, own: Tally, share: int, least: int) -> None:
-    """Only what may be shown: figures of too few people are not written down anywhere."""
+    """Store the invited (`drawn`) and volunteer (`own`) tallies on the evaluation.
+
+    Below `least` answers only the count is stored, to protect anonymity.
+    """
     made.answers, made.own_answers = drawn.answers, own.answers
     made.solved = rules.solved(drawn, share, least)
     if made.solved is not None:
@@ -227,7 +234,9 @@ def _keep(made: Evaluation, drawn: Tally, own: Tally, share: int, least: int) ->
 
 
 def _figures(made: Evaluation) -> dict[str, object]:
-    """As disclosed; those of too few are left out."""
+    """Return an evaluation's publishable figures with their confidence interval, omitting those based on too few
+    answers.
+    """
     facts = _shown(made.answers, made.yes, made.satisfaction)
     facts |= {"asked": made.asked, "not_drawn": _shown(made.own_answers, made.own_yes, made.own_satisfaction)}
     if made.yes is not None and made.answers:
@@ -236,13 +245,14 @@ def _figures(made: Evaluation) -> dict[str, object]:
 
 
 def _shown(answers: int | None, yes: int | None, marks: int | None) -> dict[str, object]:
+    """Return one group's publishable figures; only the number of answers if the rest is suppressed."""
     if not answers or yes is None or marks is None:
         return {"answers": answers or 0}
     return {"answers": answers, "marks": marks, "satisfaction": rules.tenths(marks, answers), "yes": yes}
 
 
 def result(project: Project, made: Evaluation) -> Sentence:
-    """What it came to, in one sentence."""
+    """Return the one-sentence public summary of an evaluation's result."""
     known = {"code": project.code, "title": project.title, "number": made.number, "asked": made.asked}
     if made.yes is None or not made.answers:
         return build_message(RESULT_FEW, **known, answers=made.answers or 0)

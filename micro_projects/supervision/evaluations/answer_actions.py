@@ -1,6 +1,6 @@
-"""Answering an evaluation: once per resident over the web, the telephone, paper and the counter.
+"""Commands for answering an evaluation, once per resident: online, by phone, on paper or at the counter.
 
-That somebody answered and what was answered are two rows without a way from one to the other.
+Who answered and what was answered are stored in separate, unlinkable rows.
 """
 
 from __future__ import annotations
@@ -26,18 +26,21 @@ from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 CALL_AGAIN = timedelta(hours=3)
-"""Nobody is called twice within it."""
+"""The minimum interval between calls to one resident."""
 
 
 class Said(NamedTuple):
-    """An answer to both questions."""
+    """A resident's answers to the two evaluation questions."""
 
     solved: bool
     satisfaction: int
 
 
 def answer(by: Actor, project: Project, said: Said, now: datetime) -> None:
-    """A resident answers for themself (X10)."""
+    """Record a resident's own online answer to the project's evaluation (X10).
+
+    Raises `Refused` if it is closed or they already answered.
+    """
     permit(by, "evaluation.answer", project.place_id, project.path)
     entry = by.roll_entry(project.place_id)
     assert entry is not None
@@ -45,7 +48,10 @@ def answer(by: Actor, project: Project, said: Said, now: datetime) -> None:
 
 
 def record(by: Actor, project: Project, who: str, said: Said, now: datetime) -> None:
-    """A worker enters a paper slip by its number, or what a resident says at the counter."""
+    """Record an answer entered by staff.
+
+    `who` is a paper questionnaire's code or, at the counter, the resident's id, phone or roll number.
+    """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
     made, slip = _open(project, now), base32.normalize_code(who)
@@ -58,14 +64,17 @@ def record(by: Actor, project: Project, who: str, said: Said, now: datetime) -> 
 
 
 def print_slips(by: Actor, project: Project, made: Evaluation, slips: int, now: datetime) -> None:
-    """Paper slips with names on them were made: journalled, as whatever shows names."""
+    """Write the audit entry for printing questionnaires, because they show residents' names."""
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
     journal.write_audit_entry(by, "evaluation.print_slips", project.ref, now, number=made.number, slips=slips)
 
 
 def give_call(by: Actor, project: Project, now: datetime) -> EvaluationAsked:
-    """Show a worker the telephone number of the next resident to call; that it was shown is journalled."""
+    """Assign and return the next invited resident for a staff member to phone, auditing the access.
+
+    Raises `Refused` if there is nobody to call.
+    """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
     made = _open(project, now)
@@ -80,9 +89,10 @@ def give_call(by: Actor, project: Project, now: datetime) -> EvaluationAsked:
 def note_call(
     by: Actor, project: Project, outcome: str, said: Said | None, now: datetime, *, rank: int | None = None
 ) -> None:
-    """What came of the call: ``answered`` with both answers, ``unreached``, or ``declined``.
+    """Record a call's outcome: ``answered`` (with `said`), ``unreached`` or ``declined``.
 
-    `rank`: whom the worker's page showed; refused when they were given somebody else since.
+    `rank` identifies the resident that the page showed. Raises `Refused` if the caller has since been assigned
+    someone else.
     """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
@@ -107,7 +117,7 @@ def note_call(
 
 
 def _open(project: Project, now: datetime) -> Evaluation:
-    """The evaluation that takes answers; refused when there is none."""
+    """Return the project's evaluation that is accepting answers. Raises `Refused` if there is none."""
     made = require_found(queries.newest(project.id), rules.NOT_ASKING)
     require(made.closed_at is None and now < made.closes_at, rules.OVER, at=made.closes_at)
     return made
@@ -116,6 +126,10 @@ def _open(project: Project, now: datetime) -> Evaluation:
 def _write(
     by: Actor, project: Project, made: Evaluation, entry_id: int, said: Said, channel: str, now: datetime
 ) -> None:
+    """Store that a resident answered and, separately, the anonymous answer; notify them if staff entered it.
+
+    Raises `Refused` if they already answered.
+    """
     require(said.satisfaction in rules.MARKS, rules.WRONG_ANSWER)
     require(not queries.has_answered(made.id, entry_id), rules.ANSWERED)
     asked = queries.asked(made.id, entry_id)

@@ -1,4 +1,4 @@
-"""Workers' pages: who is still silent, one telephone call after another, paper slips printed and entered."""
+"""Staff views for collecting evaluation answers by phone, on paper and at the counter."""
 
 from __future__ import annotations
 
@@ -31,7 +31,10 @@ from micro_projects.web.transactions import begin_write
 
 
 def _mine(code: str) -> tuple[Project, Evaluation]:
-    """The project and its newest evaluation, for who helps there; refused for others."""
+    """Return the project and its newest evaluation.
+
+    Raises `Refused` if there is none or the current user may not record its answers.
+    """
     project = projects.project(code)
     permit(get_actor(), "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(get_actor(), project)
@@ -41,15 +44,17 @@ def _mine(code: str) -> tuple[Project, Evaluation]:
 @bp.get("/projects/<code>/evaluation/asked")
 @allow("evaluation.record")
 def asked(code: str) -> Any:
-    """Who was drawn and who is still silent: masked names, no numbers."""
+    """List the invited residents, with masked names, and whether each has answered."""
     return _asked(code)
 
 
 def _asked(code: str, refused: Refused | None = None) -> Any:
+    """Check permission and return the invitee list page for project `code`, with any error."""
     return _listed(*_mine(code), refused)
 
 
 def _listed(project: Project, made: Evaluation, refused: Refused | None) -> Any:
+    """Return the invitee list page with any error, and the HTTP status."""
     page = render_template(
         "supervision/evaluations/asked.html",
         project=project,
@@ -65,7 +70,7 @@ def _listed(project: Project, made: Evaluation, refused: Refused | None) -> Any:
 @bp.post("/projects/<code>/evaluation/call")
 @allow("evaluation.record")
 def next_call(code: str) -> Any:
-    """The next number, shown to this worker alone and journalled."""
+    """Assign the current user the next resident to phone and redirect to the call page."""
     project = projects.project(code)
     return handle_form(
         None,
@@ -78,16 +83,17 @@ def next_call(code: str) -> Any:
 @bp.get("/projects/<code>/evaluation/call")
 @allow("evaluation.record")
 def call(code: str) -> Any:
-    """Whom to call, what to ask, where to tick."""
+    """Show the call page: the assigned resident's phone number and the two questions."""
     return _call(code, Answer(formdata=None))
 
 
 def _call(code: str, form: Answer, refused: Refused | None = None) -> Any:
+    """Return the uncached call page, or the invitee list if no call is assigned to the current user."""
     project, made = _mine(code)
     one = queries.being_called(made.id, get_actor().id, now() - CALL_AGAIN)
     if one is None:
         return _listed(project, made, refused)
-    if _shown_rank() not in (None, one.rank):  # what was ticked is somebody else's
+    if _shown_rank() not in (None, one.rank):  # the submitted answers belong to another resident
         form = Answer(formdata=None)
     person = db.session.get_one(RollEntry, one.entry_id).person_id
     page = render_template(
@@ -103,26 +109,28 @@ def _call(code: str, form: Answer, refused: Refused | None = None) -> Any:
 
 
 def _shown_rank() -> int | None:
-    """Whom the page showed whose form came."""
+    """Return the rank of the resident for whom the submitted call form was shown, or None."""
     return parse_integer(request.form.get("rank", ""))
 
 
 @bp.post("/projects/<code>/evaluation/call/note")
 @allow("evaluation.record")
 def note_call(code: str) -> Any:
-    """What came of it, and on to the next."""
+    """Record the outcome of a call and move on to the next resident."""
     project, form, outcome = projects.project(code), Answer(), request.form.get("outcome", "answered")
     spoke = outcome not in ("unreached", "declined")
 
     def note(at: datetime) -> None:
+        """Record the submitted call outcome and any answers."""
         came, said = ("answered", form.said()) if spoke else (outcome, None)
         answer_actions.note_call(get_actor(), project, came, said, at, rank=_shown_rank())
 
     def next_call(_: None) -> str:
+        """Assign the next call and return its URL, or the invitee list's URL if none is left."""
         try:
             with begin_write() as at:
                 answer_actions.give_call(get_actor(), project, at)
-        except Refused:  # that was the last one
+        except Refused:  # nobody left to call
             return url_for("evaluations.asked", code=code)
         return url_for("evaluations.call", code=code)
 
@@ -132,7 +140,7 @@ def note_call(code: str) -> Any:
 @bp.post("/projects/<code>/evaluation/slips")
 @allow("evaluation.record")
 def slips(code: str) -> Any:
-    """Paper slips for everybody who is silent: the file is the answer, once, and is kept nowhere."""
+    """Send a PDF of questionnaires for invited residents who have not answered. It is not stored."""
     project, made = _mine(code)
     to = queries.silent(made.id) if made.closed_at is None else []
     try:
@@ -148,14 +156,14 @@ def slips(code: str) -> Any:
 @bp.get("/projects/<code>/evaluation/enter")
 @allow("evaluation.record")
 def entering(code: str) -> Any:
-    """The form for slips that came back, and for whoever stands at the counter."""
+    """Show the form for entering a paper questionnaire or an answer given at the counter."""
     return _enter(code, Written(formdata=None))
 
 
 @bp.post("/projects/<code>/evaluation/enter")
 @allow("evaluation.record")
 def enter(code: str) -> Any:
-    """One answer written down; the empty form is ready for the next."""
+    """Record one answer entered by staff and redirect to a blank form."""
     project, form = projects.project(code), Written()
     return handle_form(
         form,
@@ -166,6 +174,7 @@ def enter(code: str) -> Any:
 
 
 def _enter(code: str, form: Written, refused: Refused | None = None) -> str:
+    """Render the answer entry form with counts by channel and any error."""
     project, made = _mine(code)
     return render_template(
         "supervision/evaluations/enter.html",

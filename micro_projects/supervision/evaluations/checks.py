@@ -1,4 +1,4 @@
-"""Invariant 5 of evaluations on the data: what was published is what was answered, by those whom the lot drew."""
+"""Consistency checks for invariant 5: published evaluation figures match the stored answers and invitees."""
 
 from __future__ import annotations
 
@@ -23,7 +23,9 @@ RECOUNT = "5 recount"
 
 
 def answers() -> Iterator[Finding]:
-    """An evaluation's figures are its answers counted again, and each answer is somebody's."""
+    """Yield a finding where an evaluation's answers and respondents differ in number, or its figures differ from a
+    recount.
+    """
     marks, said = _of(EvaluationMark), _of(EvaluationAnswer)
     query = select(SubjectRow.code, Evaluation, marks, said)
     query = query.join(SubjectRow, SubjectRow.id == Evaluation.project_id).order_by(Evaluation.id)
@@ -43,12 +45,13 @@ def answers() -> Iterator[Finding]:
 
 
 def _of(table: Any) -> Any:
+    """Return a subquery counting the rows of `table` for the outer `Evaluation`."""
     query = select(func.count()).where(table.evaluation_id == Evaluation.id)
     return query.correlate(Evaluation).scalar_subquery()
 
 
 def asked() -> Iterator[Finding]:
-    """Who was asked is who the lot drew, in its order, but for those who had left the roll."""
+    """Yield a finding where an evaluation's recorded number of invitees differs from its invitee rows."""
     drawn = exists().where(
         EvaluationDraw.project_id == Evaluation.project_id, EvaluationDraw.number == Evaluation.number
     )

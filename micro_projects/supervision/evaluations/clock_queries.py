@@ -1,4 +1,4 @@
-"""What is due in evaluations, for the clock: each one statement."""
+"""Queries for the evaluation work that is due for the scheduler."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ OVER = ("closed", "closed_with_reservations")
 
 
 def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
-    """Projects whose population is to be frozen: (project, which asking, when they are asked)."""
+    """Return (project id, evaluation number, opening time) for evaluations whose population is due to be frozen."""
     found = []
     for project_id, second, in_use_on, pack_json in db.session.execute(*_to_draw()):
         number = 2 if second else 1
@@ -38,6 +38,7 @@ def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
 
 @built_once
 def _to_draw() -> Executable:
+    """Build the query for projects in use whose first or second evaluation has not been prepared."""
     again = Project.state.in_(OVER)
     return (
         select(Project.id, again, Project.in_use_on, Cycle.pack_json)
@@ -52,6 +53,9 @@ def _to_draw() -> Executable:
 
 
 def _asks_at(in_use_on: date | None, pack_json: str, number: int) -> datetime:
+    """Return when evaluation `number` opens: 09:00 local time, the cycle rules' number of days after the project
+    came into use.
+    """
     assert in_use_on is not None
     pack = Pack.thawed(pack_json.encode())
     days = pack.evaluate_after_days if number == 1 else pack.evaluate_again_days
@@ -59,7 +63,9 @@ def _asks_at(in_use_on: date | None, pack_json: str, number: int) -> datetime:
 
 
 def _prepared(number: int) -> ColumnElement[bool]:
-    """Drawn already; or asked without a draw, as long ago."""
+    """Return the SQL condition that a project's evaluation `number` has a draw, or already exists from before draws
+    were used.
+    """
     draw, made = EvaluationDraw, Evaluation
     drawn = select(draw.lot_id).where(draw.project_id == Project.id, draw.number == number)
     asked = select(made.id).where(made.project_id == Project.id, made.number == number)
@@ -67,6 +73,7 @@ def _prepared(number: int) -> ColumnElement[bool]:
 
 
 def _begun() -> ColumnElement[bool]:
+    """Return the SQL condition that an `EvaluationDraw`'s evaluation has started."""
     query = select(Evaluation.id).where(
         Evaluation.project_id == EvaluationDraw.project_id, Evaluation.number == EvaluationDraw.number
     )
@@ -74,8 +81,8 @@ def _begun() -> ColumnElement[bool]:
 
 
 def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
-    """Draws whose day has come and whose number is known, with the later of both."""
-    found = [  # an upheld objection may have put off since when it is in use
+    """Return (draw, due time) for evaluations whose opening time has come and whose draw is complete."""
+    found = [  # an upheld objection may have moved the in-use date
         (draw, max(_asks_at(in_use_on, pack_json, draw.number), at or now))
         for draw, at, in_use_on, pack_json in db.session.execute(*_to_begin(now))
     ]
@@ -84,6 +91,7 @@ def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
 
 @built_once
 def _to_begin(now: datetime) -> Executable:
+    """Build the query for completed draws whose evaluation is due but has not started."""
     waiting = select(EvaluationDraw.project_id).where(~_begun()).correlate(None)
     return (
         select(EvaluationDraw, Lot.drawn_at, Project.in_use_on, Cycle.pack_json)
@@ -95,7 +103,7 @@ def _to_begin(now: datetime) -> Executable:
             EvaluationDraw.asks_at <= now,
             Lot.drawn_at.is_not(None),
             Project.state.in_(ASKED_OF),
-            Project.id.in_(waiting),  # begun with these, not with every project that is over
+            Project.id.in_(waiting),  # filter before scanning all finished projects
             ~_begun(),
         )
         .order_by(EvaluationDraw.asks_at, EvaluationDraw.project_id)
@@ -103,12 +111,13 @@ def _to_begin(now: datetime) -> Executable:
 
 
 def without_number(now: datetime) -> Sequence[EvaluationDraw]:
-    """Draws whose day has come while nobody entered the lottery's number, which is known by now."""
+    """Return the due draws whose lottery number is available but has not been entered."""
     return db.session.scalars(*_without_number(now)).all()
 
 
 @built_once
 def _without_number(now: datetime) -> Executable:
+    """Build the query for due draws that lack their lottery number and have no task for it yet."""
     said = select(Wait.id).where(
         Wait.project_id == EvaluationDraw.project_id,
         Wait.what == "draw_evaluation",
@@ -131,12 +140,12 @@ def _without_number(now: datetime) -> Executable:
 
 
 def to_remind(now: datetime) -> Sequence[Evaluation]:
-    """Evaluations half over whose silent are not reminded yet."""
+    """Return the open evaluations that are half over and have had no reminder."""
     return db.session.scalars(select_to_remind(now)).all()
 
 
 def select_to_remind(now: Moment) -> Select[Evaluation]:
-    """The statement for it."""
+    """Build the query for open evaluations that are half over and have had no reminder."""
     query = select(Evaluation).where(
         Evaluation.closed_at.is_(None),
         Evaluation.reminded_at.is_(None),
@@ -147,6 +156,6 @@ def select_to_remind(now: Moment) -> Select[Evaluation]:
 
 
 def to_close(now: datetime) -> Sequence[Evaluation]:
-    """Evaluations past their last day."""
+    """Return the unclosed evaluations that are past their deadline."""
     query = select(Evaluation).where(Evaluation.closed_at.is_(None), Evaluation.closes_at <= now)
     return db.session.scalars(query.order_by(Evaluation.closes_at, Evaluation.id)).all()

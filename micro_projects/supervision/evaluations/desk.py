@@ -1,4 +1,4 @@
-"""The evaluations package's lines of a desk (工作台): two statements."""
+"""Task-list items for evaluations."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ HELPERS = frozenset({"worker", "affairs"})
 
 
 class Open(NamedTuple):
-    """An evaluation that takes answers."""
+    """An open evaluation; `silent` is the number of invitees yet to answer."""
 
     code: str
     project: str
@@ -37,7 +37,9 @@ class Open(NamedTuple):
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """What a drawn resident has to answer, and where a worker can help."""
+    """Return the actor's evaluation tasks: those to answer as an invited resident, and those to collect answers for
+    as staff.
+    """
     items = []
     if actor.rolls:
         items += [
@@ -61,6 +63,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _silent(now: datetime) -> Select[str, str, datetime, int]:
+    """Build the query for open evaluations with their number of invitees yet to answer."""
     return (
         select(SubjectRow.code, Project.title, Evaluation.closes_at, func.count())
         .select_from(EvaluationAsked)
@@ -75,21 +78,24 @@ def _silent(now: datetime) -> Select[str, str, datetime, int]:
 
 
 def _to_answer(actor: Actor, now: datetime) -> Sequence[Open]:
+    """Return the open evaluations that the actor was invited to and has not answered."""
     return [Open(*row) for row in db.session.execute(*_own(actor, now))]
 
 
 @built_once
 def _own(actor: Actor, now: datetime) -> Executable:
+    """Build the query for open evaluations that the actor was invited to and has not answered."""
     mine = select(RollEntry.id).where(RollEntry.person_id == actor.id)
     return _silent(now).where(EvaluationAsked.entry_id.in_(mine))
 
 
 def _to_help(actor: Actor, now: datetime) -> Sequence[Open]:
-    """Once they were reminded: until then they may well answer by themselves."""
+    """Return the open evaluations in the actor's areas that still lack answers after the reminder."""
     return [Open(*row) for row in db.session.execute(*_reminded(actor, now))]
 
 
 @built_once
 def _reminded(actor: Actor, now: datetime) -> Executable:
+    """Build the query for already reminded evaluations in the actor's areas, excluding their conflicts of interest."""
     below = in_or_below(SubjectRow.path, actor.paths(*HELPERS))
     return _silent(now).where(below, Evaluation.reminded_at.is_not(None), ~has_interest(actor.id))

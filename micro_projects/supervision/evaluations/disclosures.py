@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of public log entry that evaluations write."""
 
 from __future__ import annotations
 

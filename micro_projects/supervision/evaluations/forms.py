@@ -1,4 +1,4 @@
-"""Forms of evaluations: the same two questions everywhere. Shape only."""
+"""Forms for evaluations. Every channel uses the same two questions."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.web.forms import Form, at_most, require_choice, required, to
 
 
 class Answer(Form):
-    """Was it solved, and how satisfied."""
+    """The two evaluation questions: was the problem solved, and how satisfied is the resident."""
 
     solved = RadioField(
         _l("问题解决了吗？"),
@@ -26,12 +26,12 @@ class Answer(Form):
     )
 
     def said(self) -> Said:
-        """Both answers; call after `validate`."""
+        """Return the two answers. Call after `validate`."""
         return Said(self.solved.data == "yes", int(self.satisfaction.data))
 
 
 class Written(Answer):
-    """The same, entered by a worker for somebody."""
+    """The evaluation form that staff fill in for a resident."""
 
     who = StringField(
         _l("回答人"),

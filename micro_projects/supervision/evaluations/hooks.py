@@ -1,4 +1,4 @@
-"""What evaluations answer and hear."""
+"""Hook implementations for evaluations."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ from micro_projects.web import hookspecs as web_hooks
 
 
 def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
-    """The number that draws who is asked was entered."""
+    """Handle a completed evaluation draw by closing the task to enter its lottery number."""
     actions.drawn(lot, now)
 
 
 def lot_wanted() -> ColumnElement[bool]:
-    """Unless its acceptance was undone and the project terminated."""
+    """Return the SQL condition that an evaluation draw is still needed, meaning its project is not terminated."""
     return exists().where(Project.id == Lot.subject_id, Project.state != "terminated")
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
-    """Its evaluations, once it is in use."""
+    """Return the (label, URL) link to a project's evaluations; empty if it is not in use or was terminated."""
     if project.in_use_on is None or project.state == "terminated":
         return []
     return [(_("居民评价：怎样问的，结果怎样"), url_for("evaluations.evaluation", code=project.code))]

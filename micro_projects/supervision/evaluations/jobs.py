@@ -1,4 +1,4 @@
-"""What the clock does in evaluations: it freezes, asks, reminds, and counts by the rule pack's numbers."""
+"""Scheduled jobs that prepare, open, remind and close evaluations."""
 
 from __future__ import annotations
 
@@ -20,17 +20,18 @@ from micro_projects.supervision.evaluations.models import EvaluationDraw
 
 
 def draws(now: datetime) -> Iterator[Due]:
-    """Populations to be frozen."""
+    """Yield a due job for each evaluation whose population should be frozen."""
     for project_id, number, asks_at in clock_queries.to_draw(now):
         yield Due(f"{project_id}:{number}:{asks_at.isoformat()}", asks_at - rules.LEAD)
 
 
 def _frozen(due: Due) -> actions.Frozen:
+    """Snapshot the due project's eligible residents before the write lock is taken."""
     return actions.frozen(projects.by_id(int(due.key.partition(":")[0])))
 
 
 def prepare_draw(due: Due, now: datetime, ahead: actions.Frozen | None = None) -> None:
-    """Freeze one."""
+    """Freeze the population and prepare the draw for the due evaluation."""
     project_id, number, asks_at = due.key.split(":", 2)
     project = projects.by_id(int(project_id))
     require_due(project.state in (clock_queries.ACCEPTED if number == "1" else clock_queries.OVER))
@@ -38,13 +39,13 @@ def prepare_draw(due: Due, now: datetime, ahead: actions.Frozen | None = None) -
 
 
 def without_number(now: datetime) -> Iterator[Due]:
-    """Lots whose number nobody entered."""
+    """Yield a due job for each evaluation draw whose lottery number has not been entered."""
     for draw in clock_queries.without_number(now):
         yield Due(f"{draw.project_id}:{draw.number}", draw.asks_at)
 
 
 def await_number(due: Due, now: datetime) -> None:
-    """Say whom one waits for."""
+    """Open the task to enter the due draw's lottery number, unless it has been entered meanwhile."""
     project, draw = _draw(due)
     lot = db.session.get_one(Lot, draw.lot_id)
     require_due(lot.drawn_at is None and lot.second_entered_by is None)
@@ -52,17 +53,18 @@ def await_number(due: Due, now: datetime) -> None:
 
 
 def openings(now: datetime) -> Iterator[Due]:
-    """Residents to be asked."""
+    """Yield a due job for each evaluation that is ready to open."""
     for draw, since in clock_queries.to_begin(now):
         yield Due(f"{draw.project_id}:{draw.number}", since)
 
 
 def begin(due: Due, now: datetime) -> None:
-    """Ask those of one project."""
+    """Open the due evaluation and invite the drawn residents."""
     actions.begin(CLOCK_ACTOR, *_draw(due), now)
 
 
 def _draw(due: Due) -> tuple[Project, EvaluationDraw]:
+    """Return the project and draw in a job's key, aborting the job if the project can no longer be evaluated."""
     project_id, number = (int(part) for part in due.key.split(":"))
     project = projects.by_id(project_id)
     require_due(project.state in ASKED_OF)
@@ -70,28 +72,29 @@ def _draw(due: Due) -> tuple[Project, EvaluationDraw]:
 
 
 def reminders(now: datetime) -> Iterator[Due]:
-    """Evaluations half over."""
+    """Yield a due job for each evaluation that needs its halfway reminder."""
     for made in clock_queries.to_remind(now):
         yield Due(str(made.id), made.opens_at + timedelta(days=rules.REMIND_AFTER))
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Remind the silent of one."""
+    """Remind the due evaluation's invitees who have not answered."""
     actions.remind(CLOCK_ACTOR, *_made(due), now)
 
 
 def closings(now: datetime) -> Iterator[Due]:
-    """Evaluations whose time is over."""
+    """Yield a due job for each evaluation that is past its deadline."""
     for made in clock_queries.to_close(now):
         yield Due(str(made.id), made.closes_at)
 
 
 def close(due: Due, now: datetime) -> None:
-    """Count and publish one."""
+    """Count the due evaluation and publish its result."""
     actions.close(CLOCK_ACTOR, *_made(due), now)
 
 
 def _made(due: Due) -> tuple[Project, Evaluation]:
+    """Return the project and evaluation that a job's key identifies."""
     made = db.session.get_one(Evaluation, int(due.key))
     return projects.by_id(made.project_id), made
 

@@ -1,4 +1,4 @@
-"""Who is asked by lot, who has answered, and what was answered: the last without anybody's name."""
+"""Database models for evaluation draws, invitees, respondents and anonymous answers."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 
 
 class EvaluationDraw(Base):
-    """The lot over those a project was built for, prepared before the day they are asked."""
+    """The random draw among a project's beneficiaries, prepared before its evaluation opens."""
 
     __tablename__ = "evaluation_draw"
 
@@ -18,12 +18,12 @@ class EvaluationDraw(Base):
     number: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     lot_id: Mapped[int] = mapped_column(ForeignKey("lot.id"), unique=True)
     grids: Mapped[str]
-    """Codes of the grids whose residents are in it, with spaces between; empty: the whole community."""
+    """The space-separated codes of the grids included; empty for the whole community."""
     asks_at: Mapped[datetime]
 
 
 class EvaluationAsked(Base):
-    """Somebody who was drawn and asked, in the lot's order."""
+    """A resident invited to an evaluation; `rank` follows the draw order."""
 
     __tablename__ = "evaluation_asked"
     __table_args__ = (
@@ -35,18 +35,18 @@ class EvaluationAsked(Base):
     rank: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     entry_id: Mapped[int] = mapped_column(ForeignKey("roll_entry.id"), index=True)
     slip: Mapped[str]
-    """The number on their paper slip."""
+    """The code on their paper questionnaire."""
     caller_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """Who was last shown their telephone number, and when."""
+    """The staff member currently assigned to phone them."""
     called_at: Mapped[datetime | None]
     calls: Mapped[int]
-    """How often nobody picked up."""
+    """The number of unanswered calls."""
     declined_at: Mapped[datetime | None]
-    """They do not want to answer: nobody calls again."""
+    """When they declined to answer, after which they are not called again."""
 
 
 class EvaluationMark(Base):
-    """That somebody has answered, over which channel, who wrote it down: once, whatever the channel. Not what."""
+    """The record that a resident has answered, and by which channel. It does not contain the answer."""
 
     __tablename__ = "evaluation_mark"
     __table_args__ = (
@@ -59,18 +59,18 @@ class EvaluationMark(Base):
     drawn: Mapped[bool]
     channel: Mapped[str]
     by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
-    """The worker who wrote it down."""
+    """The staff member who entered the answer."""
     at: Mapped[datetime]
 
 
 class EvaluationAnswer(Base):
-    """What one of them said. No name, no time, a random key: nothing leads from here to `EvaluationMark`."""
+    """An anonymous answer. It has a random key and no name or time, so it cannot be linked to an `EvaluationMark`."""
 
     __tablename__ = "evaluation_answer"
     __table_args__ = (
         CheckConstraint("satisfaction BETWEEN 1 AND 5", name="satisfaction"),
         Index("ix_evaluation_answer_evaluation_id", "evaluation_id"),
-        {"sqlite_with_rowid": False},  # kept by its random key, not in the order of answering
+        {"sqlite_with_rowid": False},  # stored by random key, not in answer order
     )
 
     id: Mapped[int] = mapped_column(BigInteger, primary_key=True, autoincrement=False)
@@ -83,7 +83,7 @@ class EvaluationAnswer(Base):
 for table in ("evaluation_draw", "evaluation_mark", "evaluation_answer"):
     append_only(table)
 never_deleted("evaluation_asked")
-# Only the lot says who is asked.
+# Only drawn residents can be invited.
 add_check_trigger(
     "evaluation_asked_drawn",
     "evaluation_asked",
@@ -106,7 +106,7 @@ _ASKED = (
     "EXISTS (SELECT 1 FROM evaluation_asked q WHERE q.evaluation_id = NEW.evaluation_id "
     "AND q.entry_id = NEW.entry_id)"
 )
-# In time, and drawn or not as the lot says: nobody joins the drawn figure by themselves.
+# Answers must arrive while the evaluation is open, and only invitees count as drawn.
 add_check_trigger(
     "evaluation_mark_in_time",
     "evaluation_mark",
@@ -125,13 +125,14 @@ add_check_trigger(
 
 
 def _how_many(table: str) -> str:
+    """Return trigger SQL that counts the rows of `table` with the new row's evaluation and `drawn` flag."""
     return (
         f"(SELECT COUNT(*) FROM {table} x WHERE x.evaluation_id = NEW.evaluation_id "  # noqa: S608 # nosec B608 - our own words
         "AND x.drawn = NEW.drawn)"
     )
 
 
-# No answer without somebody who answered.
+# Every answer needs a recorded respondent.
 add_check_trigger(
     "evaluation_answer_marked",
     "evaluation_answer",

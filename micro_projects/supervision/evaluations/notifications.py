@@ -1,4 +1,4 @@
-"""What evaluations write to residents."""
+"""Notification texts for evaluations."""
 
 from __future__ import annotations
 
@@ -11,5 +11,5 @@ WRITTEN_DOWN = N_("工作人员登记了您对项目“%(title)s”的评价。�
 
 
 def answering(project: Project) -> str:
-    """Where the two questions are."""
+    """Return the path of the project's evaluation form."""
     return f"/projects/{project.code}/evaluate"

@@ -1,4 +1,7 @@
-"""Paper slips: two to a sheet in large print, each with its number; made once, in memory, and kept nowhere."""
+"""Printable evaluation questionnaires, two per sheet in large print.
+
+They are generated in memory and never stored.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ from micro_projects.web.pdf.render import typeset
 
 
 def slips(project: Project, made: Evaluation, to: Sequence[Line], now: datetime) -> bytes:
-    """The PDF of these residents' slips."""
+    """Return a PDF with a named, coded questionnaire for each of the residents `to`."""
     names = people.secrets([one.person_id for one in to], "name")
     with force_chinese():
         data = {

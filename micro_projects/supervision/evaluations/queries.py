@@ -1,4 +1,4 @@
-"""Reading evaluations: whom a project was built for, who is asked, who has answered, what it came to."""
+"""Queries for evaluations: eligible residents, invitees, respondents and results."""
 
 from __future__ import annotations
 
@@ -31,30 +31,32 @@ from micro_projects.supervision.oversight.supervisors.supervision_actions import
 
 
 def newest(project_id: int) -> Evaluation | None:
-    """A project's newest evaluation."""
+    """Return a project's newest evaluation, or None."""
     return db.session.scalars(*_newest(project_id)).first()
 
 
 @built_once
 def _newest(project_id: int) -> Select[Evaluation]:
+    """Build the query for a project's newest evaluation."""
     query = select(Evaluation).where(Evaluation.project_id == project_id)
     return query.order_by(Evaluation.number.desc()).limit(1)
 
 
-# -- whom it was built for --------------------------------------------------------------------------------
+# Eligible residents
 
 
 class Population(NamedTuple):
-    """Persons who may be drawn, and the codes of their grids; none: the whole community."""
+    """The ids of eligible people and the codes of their grids; no grids means the whole community."""
 
     people: list[int]
     grids: list[str]
 
 
 def population(project: Project, least: int) -> Population:
-    """Those on the roll near the project, or the whole roll where its place is unknown or too few live there.
+    """Return the residents eligible to evaluate a project: those near it, or the whole roll if it has no location
+    or fewer than `least` live nearby.
 
-    Not in it: who proposed it, who was paid for it, who supervised it.
+    Its supervisors and people with a conflict of interest are excluded.
     """
     own = interested(project) | _supervisors(project.id)
     grids = _grids(project)
@@ -67,7 +69,7 @@ def population(project: Project, least: int) -> Population:
 
 
 def _grids(project: Project) -> dict[int, str]:
-    """The grids in reach of the project's place on the map, by id."""
+    """Return grid id -> code for the grids within `rules.REACH` of the project; empty if it is not on the map."""
     point = point_queries.newest(project.proposal_id)
     if point is None:
         return {}
@@ -79,7 +81,7 @@ def _grids(project: Project) -> dict[int, str]:
 
 
 def _supervisors(project_id: int) -> set[int]:
-    """Everybody who ever had a seat in its supervision."""
+    """Return the ids of everyone who has ever supervised the project."""
     query = select(Supervisor.person_id).where(
         Supervisor.project_id == project_id, Supervisor.holding_id.is_not(None)
     )
@@ -87,17 +89,18 @@ def _supervisors(project_id: int) -> set[int]:
 
 
 def _listed(place_id: int, grids: Sequence[int] = ()) -> list[int]:
+    """Return the ids of the people on a community's roll, optionally only in `grids`."""
     query = select(RollEntry.person_id).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     if grids:
         query = query.where(RollEntry.grid_id.in_(grids))
     return list(db.session.scalars(query.order_by(RollEntry.id)))
 
 
-# -- the lot, and who is asked ----------------------------------------------------------------------------
+# The draw and invitees
 
 
 class Drawn(NamedTuple):
-    """One of a lot's population in its order; `entry_id` is None when they have left the roll since."""
+    """A drawn resident; `entry_id` is None if they have since left the roll."""
 
     code: str
     entry_id: int | None
@@ -105,13 +108,13 @@ class Drawn(NamedTuple):
 
 
 def order(draw: EvaluationDraw, place_id: int, first: int | None = None) -> list[Drawn]:
-    """A lot's order, or its `first` so many, with each one's roll entry in force: one statement."""
+    """Return the residents in draw order, or only the `first` so many, with their current roll entries."""
     here = (
         (RollEntry.person_id == LotPlace.member_id)
         & (RollEntry.place_id == place_id)
         & RollEntry.removed_at.is_(None)
     )
-    entry = select(RollEntry.id).where(here).scalar_subquery()  # joined, a server may read the whole roll
+    entry = select(RollEntry.id).where(here).scalar_subquery()  # a join could scan the whole roll
     query = select(LotPlace.code, entry, LotPlace.member_id)
     query = query.where(LotPlace.lot_id == draw.lot_id).order_by(LotPlace.rank)
     if first is not None:
@@ -120,18 +123,20 @@ def order(draw: EvaluationDraw, place_id: int, first: int | None = None) -> list
 
 
 def draw_of(lot_id: int) -> EvaluationDraw | None:
-    """The draw that a lot was prepared for."""
+    """Return the evaluation draw that uses this random draw, or None."""
     return db.session.scalar(select(EvaluationDraw).where(EvaluationDraw.lot_id == lot_id))
 
 
 def entries_like(entry_id: int) -> Select[int]:
-    """All entries of whose entry it is: who is taken off a roll and put back has another, and is the same person."""
+    """Build the query for ids of all roll entries of this entry's person, who gets a new one if removed and
+    re-added.
+    """
     this, every = get_alias(RollEntry, "this"), get_alias(RollEntry, "every")
     return select(every.id).join(this, this.person_id == every.person_id).where(this.id == entry_id)
 
 
 def asked(evaluation_id: int, entry_id: int) -> EvaluationAsked | None:
-    """Whether somebody was drawn, by any of their roll entries."""
+    """Return the resident's invitation to the evaluation, under any of their roll entries, or None."""
     query = select(EvaluationAsked).where(
         EvaluationAsked.evaluation_id == evaluation_id, EvaluationAsked.entry_id.in_(entries_like(entry_id))
     )
@@ -139,7 +144,7 @@ def asked(evaluation_id: int, entry_id: int) -> EvaluationAsked | None:
 
 
 def by_slip(evaluation_id: int, slip: str) -> EvaluationAsked | None:
-    """The drawn person whose paper slip has this number."""
+    """Return the invitation with this questionnaire code, or None."""
     query = select(EvaluationAsked).where(
         EvaluationAsked.evaluation_id == evaluation_id, EvaluationAsked.slip == slip
     )
@@ -147,7 +152,7 @@ def by_slip(evaluation_id: int, slip: str) -> EvaluationAsked | None:
 
 
 def has_answered(evaluation_id: int, entry_id: int) -> bool:
-    """Whether somebody answered, over whichever channel."""
+    """Return whether the resident has answered the evaluation through any channel."""
     query = select(EvaluationMark.entry_id).where(
         EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.entry_id.in_(entries_like(entry_id))
     )
@@ -155,7 +160,7 @@ def has_answered(evaluation_id: int, entry_id: int) -> bool:
 
 
 class Line(NamedTuple):
-    """Somebody drawn, as the worker's list shows them: a masked name, and never a number."""
+    """An invitee as listed for staff: a masked name and no phone number."""
 
     asked: EvaluationAsked
     person_id: int
@@ -163,20 +168,22 @@ class Line(NamedTuple):
     household: str
     grid: str | None
     channel: str | None
-    """How they answered; None: not yet."""
+    """The channel through which they answered, or None."""
 
 
 def lines(evaluation_id: int) -> list[Line]:
-    """Everybody who was asked, in order: one statement."""
+    """Return an evaluation's invitees in draw order."""
     return [Line(*row) for row in db.session.execute(*_select_lines(evaluation_id))]
 
 
 @built_once
 def _select_lines(evaluation_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the cached query for an evaluation's invitees."""
     return _lines(evaluation_id)
 
 
 def _lines(evaluation_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for an evaluation's invitees, with the columns of `Line`."""
     return (
         select(
             EvaluationAsked,
@@ -200,12 +207,12 @@ def _lines(evaluation_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def silent(evaluation_id: int) -> list[Line]:
-    """Those whose answer is still waited for."""
+    """Return the invitees whose answer is still awaited."""
     return [Line(*row) for row in db.session.execute(_lines(evaluation_id).where(is_silent()))]
 
 
 def is_silent() -> ColumnElement[bool]:
-    """Of somebody asked: they have neither answered nor said that they do not want to, and are still on the roll."""
+    """Return the SQL condition that an invitee has neither answered nor declined and is still on the roll."""
     mark, then, today = (
         get_alias(EvaluationMark, "mark"),
         get_alias(RollEntry, "drawn"),
@@ -224,16 +231,16 @@ def is_silent() -> ColumnElement[bool]:
 
 
 def heard(evaluation_id: int) -> dict[str, int]:
-    """How many answered over each channel: one statement."""
+    """Count an evaluation's respondents by channel."""
     query = select(EvaluationMark.channel, func.count()).where(EvaluationMark.evaluation_id == evaluation_id)
     return {row[0]: row[1] for row in db.session.execute(query.group_by(EvaluationMark.channel))}
 
 
-# -- what it came to --------------------------------------------------------------------------------------
+# Results
 
 
 def counted(evaluation_id: int) -> dict[bool, Tally]:
-    """The answers of those who were drawn (True) and of the others (False): one statement."""
+    """Return an evaluation's tallies for invited residents (key True) and volunteers (key False)."""
     query = (
         select(
             EvaluationAnswer.drawn,
@@ -249,9 +256,9 @@ def counted(evaluation_id: int) -> dict[bool, Tally]:
 
 
 class Course(NamedTuple):
-    """One asking from its draw to its result; before it begins only the draw is there.
+    """One evaluation round: its draw and, once it has started, the evaluation.
 
-    Evaluations from before there were draws asked the whole roll: of them only the result is there.
+    Evaluations from before draws were used asked the whole roll and have no draw.
     """
 
     draw: EvaluationDraw | None
@@ -260,7 +267,7 @@ class Course(NamedTuple):
 
 
 def courses(project_id: int) -> list[Course]:
-    """A project's askings, the newest first: two statements."""
+    """Return a project's evaluation rounds, newest first."""
     drawn = _drawn_courses(project_id)
     known = [one.evaluation.id for one in drawn if one.evaluation]
     query = select(Evaluation).where(Evaluation.project_id == project_id, Evaluation.id.not_in(known))
@@ -269,6 +276,7 @@ def courses(project_id: int) -> list[Course]:
 
 
 def _drawn_courses(project_id: int) -> list[Course]:
+    """Return those of a project's evaluation rounds that have a draw, newest first."""
     query = (
         select(EvaluationDraw, Lot, Evaluation)
         .join(Lot, Lot.id == EvaluationDraw.lot_id)
@@ -284,16 +292,16 @@ def _drawn_courses(project_id: int) -> list[Course]:
 
 
 class Mine(NamedTuple):
-    """Where a resident stands in an asking."""
+    """A resident's own status in an evaluation round."""
 
     lot_code: str | None
-    """Their code in the lot."""
+    """Their public code in the random draw."""
     asked: bool
     answered: bool
 
 
 def mine(course: Course, person_id: int, entry_id: int) -> Mine:
-    """One resident's own part."""
+    """Return a resident's draw code and whether they were invited and have answered in an evaluation round."""
     evaluation_id = course.evaluation.id if course.evaluation else 0
     lot_id = course.lot.id if course.lot else 0
     lot_code = (
@@ -314,7 +322,9 @@ def mine(course: Course, person_id: int, entry_id: int) -> Mine:
 
 
 def next_to_call(evaluation_id: int, before: datetime) -> EvaluationAsked | None:
-    """Whose number a worker is given next: who was tried least, nobody who was tried since `before`."""
+    """Return the least-called outstanding invitee who has a phone number and was not called since `before`, or
+    None.
+    """
     has_phone = (
         select(PersonSecret.id)
         .join(RollEntry, RollEntry.person_id == PersonSecret.person_id)
@@ -332,12 +342,13 @@ def next_to_call(evaluation_id: int, before: datetime) -> EvaluationAsked | None
 
 
 def being_called(evaluation_id: int, by_id: int, since: datetime) -> EvaluationAsked | None:
-    """Whom a worker was given to call, and has not noted anything of yet."""
+    """Return the invitee assigned to staff member `by_id` since `since` whose call has no outcome yet, or None."""
     return db.session.scalar(*_select_being_called(evaluation_id, by_id, since))
 
 
 @built_once
 def _select_being_called(evaluation_id: int, by_id: int, since: datetime) -> Select[EvaluationAsked]:
+    """Build the query for the outstanding invitee most recently assigned to a staff member."""
     query = _silent(evaluation_id).where(
         EvaluationAsked.caller_id == by_id, EvaluationAsked.called_at >= since
     )
@@ -345,4 +356,5 @@ def _select_being_called(evaluation_id: int, by_id: int, since: datetime) -> Sel
 
 
 def _silent(evaluation_id: int) -> Select[EvaluationAsked]:
+    """Build the query for an evaluation's invitees whose answer is still awaited."""
     return select(EvaluationAsked).where(EvaluationAsked.evaluation_id == evaluation_id, is_silent())

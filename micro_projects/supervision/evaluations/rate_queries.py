@@ -1,7 +1,6 @@
-"""How often it was solved, by kind, firm, community and year: sums of what each project's own page shows, no more.
+"""Solved rates by kind, contractor, community and year, summed from published evaluation figures only.
 
-An evaluation that too few answered has no figures in its row. It is counted as one, and adds nothing to any sum: no
-difference between two of these views tells what was hidden.
+Evaluations with too few answers are counted but add to no total, so comparing groupings cannot reveal them.
 """
 
 from __future__ import annotations
@@ -23,29 +22,29 @@ from micro_projects.supervision.evaluations.rules import RATED_FROM
 
 FIRST, AGAIN = 1, 2
 MOST = 200
-"""Lines that the page shows."""
+"""The maximum rows on the page."""
 
 
 class Rate(NamedTuple):
-    """One line: of so many projects asked about, so many were judged solved."""
+    """One group's counts of evaluated and solved projects."""
 
     key: str
-    """A kind's or place's code, a firm's credit code, a year."""
+    """The kind, area code, contractor credit code or year."""
     name: str
     asked: int
-    """Projects of which enough people answered."""
+    """The number of projects with enough answers."""
     solved: int
     answers: int
     yes: int
     asked_again: int
-    """The same when asked again."""
+    """The number of projects with enough answers in the second evaluation."""
     solved_again: int
     silent: int
-    """Projects of which too few answered."""
+    """The number of projects with too few answers."""
 
     @property
     def percent(self) -> int | None:
-        """The share of projects solved; None of a handful, which says nothing."""
+        """The percentage of projects solved; None if there are fewer than `RATED_FROM`."""
         return self.solved * 100 // self.asked if self.asked >= RATED_FROM else None
 
 
@@ -58,7 +57,7 @@ GROUPS: dict[str, tuple[Any, Any]] = {
 
 
 def rates(by: str, limit: int | None = MOST) -> list[Rate]:
-    """The lines of one grouping, most projects first: one statement."""
+    """Return solved rates grouped by a key of `GROUPS`, most projects first."""
     key, name = GROUPS[by]
     first, again = Evaluation.number == FIRST, Evaluation.number == AGAIN
     judged = Evaluation.solved.is_not(None)
@@ -81,10 +80,12 @@ def rates(by: str, limit: int | None = MOST) -> list[Rate]:
 
 
 def _count(which: Any) -> Any:
+    """Return the SQL expression counting the rows that meet condition `which`."""
     return func.coalesce(func.sum(case((which, 1), else_=0)), 0)
 
 
 def _joined(query: Any) -> Any:
+    """Make a query select from closed evaluations, joined to project, area, cycle and current contractor."""
     return (
         query.select_from(Evaluation)
         .join(Project, Project.id == Evaluation.project_id)
@@ -98,7 +99,7 @@ def _joined(query: Any) -> Any:
 
 
 class Figure(NamedTuple):
-    """One evaluation as disclosed, for the file behind the page."""
+    """A closed evaluation with its project's details, for the CSV export."""
 
     project: str
     title: str
@@ -111,7 +112,7 @@ class Figure(NamedTuple):
 
 
 def figures() -> Sequence[Figure]:
-    """Every closed evaluation: one statement."""
+    """Return all closed evaluations with their projects' details."""
     query = _joined(
         select(
             SubjectRow.code,
@@ -128,7 +129,7 @@ def figures() -> Sequence[Figure]:
 
 
 def of_firm(contractor_id: int) -> tuple[int, int]:
-    """Of how many of a firm's projects residents said whether they solved it, and of how many they said yes."""
+    """Return how many of a contractor's projects got a verdict in their first evaluation, and how many were solved."""
     query = _joined(select(func.count(), _count(Evaluation.solved)))
     query = query.where(
         Contractor.id == contractor_id, Evaluation.number == FIRST, Evaluation.solved.is_not(None)

@@ -1,4 +1,4 @@
-"""How often it is solved: one public page, and the figures behind it as a file."""
+"""Views for the public solved-rate page and its CSV export."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ BY = {
     "contractor": (N_("按承接单位"), N_("承接单位")),
     "year": (N_("按年份"), N_("年份")),
 }
-"""How it is grouped: the choice, and the column's name."""
+"""Grouping -> (option label, column heading)."""
 COLUMNS = (
     *("project", "title", "kind", "community", "year", "contractor", "credit_code", "number", "closed_on"),
     *("asked", "answers", "said_solved", "marks", "judged_solved", "others_answers", "others_said_solved"),
@@ -34,7 +34,7 @@ COLUMNS = (
 @bp.get("/solved")
 @allow("evaluation.read")
 def rates() -> Any:
-    """Of how many projects residents say that they solved it, grouped one way."""
+    """Show how many projects residents judged solved, grouped by the ``by`` argument."""
     by = request.args.get("by", "")
     by = by if by in BY else "kind"
     rows = rate_queries.rates(by, None)
@@ -54,7 +54,7 @@ def rates() -> Any:
 @bp.get("/solved.csv")
 @allow("evaluation.read")
 def rates_file() -> Any:
-    """Every evaluation as disclosed: what the page adds up."""
+    """Send the published figures of all closed evaluations as CSV."""
     made = io.StringIO(newline="")
     writer = csv.writer(made)
     writer.writerow(COLUMNS)
@@ -70,6 +70,7 @@ def rates_file() -> Any:
 
 
 def _cell(value: Any) -> str:
+    """Format a CSV cell: lower-case booleans, empty for None, and text escaped against formula injection."""
     if isinstance(value, bool):
         return "true" if value else "false"
     return "" if value is None else quoted(str(value))

@@ -1,6 +1,6 @@
-"""Whom an evaluation asks, what its answers come to, and from how many on they are shown (X10): pure.
+"""Pure evaluation rules (X10): timing, thresholds and statistics.
 
-The verifier reckons with this file, too: whole numbers, or square roots that every machine rounds alike.
+The independent verifier also uses this module, so its arithmetic must give the same results on every platform.
 """
 
 from __future__ import annotations
@@ -13,18 +13,18 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 PURPOSE = "evaluation"
 LEAD = timedelta(days=31)
-"""So long before the day of asking the population is frozen: a first of the month lies between."""
+"""How long before opening the population is frozen, so that a first of the month falls in between."""
 DRAWN_AT = time(21, 15)
-"""When the lottery's evening draw begins: from then on somebody may know its number."""
+"""When the evening lottery draw starts, after which its number may be known."""
 NUMBER_AT = time(21, 30)
-"""When the lottery's evening draw is known."""
+"""When the evening lottery result is available."""
 DAYS = 14
-"""How long an evaluation takes answers."""
+"""The number of days an evaluation accepts answers."""
 REMIND_AFTER = 7
 REACH = 150
-"""Metres around the place of a project within which a grid's residents count as those it was built for."""
+"""The radius in metres within which a grid's residents count as a project's beneficiaries."""
 SLIP = 6
-"""Characters of the number on a paper slip."""
+"""The length of a paper questionnaire's code."""
 MARKS = {5: N_("很满意"), 4: N_("满意"), 3: N_("一般"), 2: N_("不满意"), 1: N_("很不满意")}
 CHANNELS = {
     "web": N_("自己在网上答"),
@@ -33,7 +33,7 @@ CHANNELS = {
     "counter": N_("在窗口当面答"),
 }
 RATED_FROM = 5
-"""A share of projects is shown from so many on; below, only how many of how many."""
+"""The minimum number of projects for displaying a percentage."""
 
 NOT_ASKING = Refusal(
     "not_evaluating", N_("这个项目现在没有在做评价。"), N_("结果和下一次评价的时间见项目页。")
@@ -70,7 +70,7 @@ NOTHING_TO_PRINT = Refusal(
 
 
 class Tally(NamedTuple):
-    """What some people answered: how many, how many of them said solved, the sum of their marks."""
+    """A group's totals: answers, "solved" answers and the sum of satisfaction scores."""
 
     answers: int = 0
     yes: int = 0
@@ -78,7 +78,9 @@ class Tally(NamedTuple):
 
 
 def number_due(now: datetime) -> datetime:
-    """The evening of the next first of a month: its number draws what is frozen before that draw. Local time."""
+    """Return when the next first-of-the-month lottery number is available, for a population frozen at local time
+    `now`.
+    """
     for months in (0, 1):
         year, month = divmod(now.year * 12 + now.month - 1 + months, 12)
         first = date(year, month + 1, 1)
@@ -88,30 +90,33 @@ def number_due(now: datetime) -> datetime:
 
 
 def number_source(due: datetime) -> str:
-    """The public number named for every evaluation frozen before `due`. Lotteries rest on some holidays."""
+    """Return the Chinese description of the lottery number that seeds draws due then.
+
+    It allows for lottery holidays.
+    """
     return f"福利彩票 3D {due.year}年{due.month}月1日起第一期开奖号码"  # zh only
 
 
 def solved(tally: Tally, share: int, least: int) -> bool | None:
-    """Whether the answers reach the rule pack's share (in basis points); None when too few answered to tell."""
+    """Return whether the "solved" answers reach `share` basis points; None if there are fewer than `least` answers."""
     if tally.answers < max(least, 1):
         return None
     return tally.yes * 10_000 >= tally.answers * share
 
 
 def tenths(marks: int, answers: int) -> int:
-    """The mean mark in tenths, halves rounded up."""
+    """Return the mean satisfaction score in tenths, rounding halves up."""
     return (20 * marks + answers) // (2 * answers)
 
 
 Z2 = 1.959963984540054**2
-"""Two-sided 95 % of the normal distribution, squared."""
+"""The square of the two-sided 95% normal quantile."""
 
 
 def interval(yes: int, answers: int) -> tuple[int, int]:
-    """Wilson's 95 % interval of a share, in basis points, rounded outwards.
+    """Return the 95% Wilson interval of `yes` out of `answers`, in basis points, rounded outwards.
 
-    E. B. Wilson 1927; it stays within 0 and 1 and holds for few answers, where the usual ± does not.
+    Unlike the normal approximation, it stays within 0–100% and holds for small samples (E. B. Wilson, 1927).
     """
     middle = 2 * yes + Z2
     spread = sqrt(Z2 * (Z2 + 4 * yes * (answers - yes) / answers))
@@ -121,7 +126,7 @@ def interval(yes: int, answers: int) -> tuple[int, int]:
 
 
 def of_ten(yes: int, answers: int) -> tuple[int, int]:
-    """The same as people say it: of ten residents, about so many to so many."""
+    """Return the 95% interval of the solved share as a (low, high) number of residents out of ten."""
     low, high = interval(yes, answers)
     near = (low + 500) // 1000, (high + 500) // 1000
     return near if near[0] < near[1] else (low // 1000, -(-high // 1000))

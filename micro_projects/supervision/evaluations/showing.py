@@ -1,4 +1,4 @@
-"""An evaluation in words and figures, for its page and the project's."""
+"""Display text for evaluation rounds and results."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ VERDICTS = {
     False: (N_("没有解决"), "action"),
     None: (N_("回答太少，说不准"), "ended"),
 }
-"""What an evaluation came to, and the sign beside the word."""
+"""Verdict -> (label, colour tone)."""
 
 
 class Shown(NamedTuple):
-    """One asking: how it stands in a sentence, and what is behind it."""
+    """An evaluation round prepared for display."""
 
     course: Course
     title: str
@@ -32,7 +32,7 @@ class Shown(NamedTuple):
 
 
 def course(one: Course, now: datetime) -> Shown:
-    """One asking as its page tells it."""
+    """Prepare an evaluation round for display, with its title, status and summary sentence."""
     made, number = one.evaluation, (one.draw or one.evaluation).number  # type: ignore[union-attr]
     title = _("启用后第二次问") if number == 2 else _("启用后第一次问")
     if made is None:
@@ -52,7 +52,10 @@ def course(one: Course, now: datetime) -> Shown:
 
 
 def _of_everybody(made: Evaluation) -> str:
-    """The same of an evaluation that nobody was drawn for: who answered chose to, so nothing follows for others."""
+    """Return the result sentence for an evaluation without a draw.
+
+    Respondents chose themselves, so it gives no estimate.
+    """
     return str(
         _(
             "当时没有抽签，全社区名册上的%(asked)d位居民都可以回答：%(answers)d人回答，其中%(yes)d人说问题解决了。",
@@ -64,7 +67,7 @@ def _of_everybody(made: Evaluation) -> str:
 
 
 def result(made: Evaluation) -> str:
-    """What a closed evaluation says, in one sentence."""
+    """Return the translated result sentence for a closed evaluation."""
     if made.yes is None or not made.answers:
         return str(
             _(

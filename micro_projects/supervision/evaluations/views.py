@@ -1,4 +1,4 @@
-"""Everybody's pages of evaluations: how it was asked and what it came to; the two questions; how often it is solved."""
+"""Views for a project's evaluation results and the residents' answer form."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from micro_projects.web.form_handling import handle_form
 @bp.get("/projects/<code>/evaluation")
 @allow("evaluation.read")
 def evaluation(code: str) -> Any:
-    """Who was asked, how many answered, what that says of all."""
+    """Show a project's evaluation rounds and results, with the visitor's own status."""
     project, by = projects.project(code), get_actor_or_none()
     courses = queries.courses(project.id) if project.state != "terminated" else []
     entry = by.roll_entry(project.place_id) if by else None
@@ -45,14 +45,14 @@ def evaluation(code: str) -> Any:
 @bp.get("/projects/<code>/evaluate")
 @allow("evaluation.answer")
 def evaluate(code: str) -> Any:
-    """Two questions, two taps."""
+    """Show the two-question evaluation form to a resident."""
     return _questions(projects.project(code), Answer(formdata=None))
 
 
 @bp.post("/projects/<code>/evaluate")
 @allow("evaluation.answer")
 def answer(code: str) -> Any:
-    """One's own answer."""
+    """Record the resident's submitted answers and redirect to the evaluation page."""
     project, form = projects.project(code), Answer()
     return handle_form(
         form,
@@ -63,6 +63,7 @@ def answer(code: str) -> Any:
 
 
 def _questions(project: Project, form: Answer, refused: Refused | None = None) -> str:
+    """Render the evaluation form with any error. Raises `Refused` if the project has no evaluation."""
     made = require_found(queries.newest(project.id), rules.NOT_ASKING)
     entry = get_actor().roll_entry(project.place_id)
     return render_template(

@@ -1,1 +1,4 @@
-"""What was done before and what it really cost: to look up, to learn from, to begin a proposal with."""
+"""The library of settled projects: real costs, lessons learnt and price guidance for new proposals.
+
+Start with `actions.py`, which creates the entries.
+"""

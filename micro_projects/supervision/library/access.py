@@ -1,4 +1,6 @@
-"""Everybody reads; a worker writes down what was learned; who may propose may begin with a copy."""
+"""Permissions for the library: anyone reads, community workers write lessons, residents copy a project into a
+draft.
+"""
 
 from micro_projects.web.access import ANYONE, ON_ROLL, role
 

@@ -1,4 +1,4 @@
-"""Writing the library: an entry follows from the final account and the evaluation; a worker adds what was learned."""
+"""Commands that maintain the library from final accounts, evaluations and lessons learnt."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ LEARNED = N_("项目%(code)s“%(title)s”的经验：%(lesson)s")
 
 
 def enter(project_id: int, now: datetime) -> None:
-    """A project was settled: what it really cost can be looked up from now on."""
+    """Add a settled project to the library with its actual cost, and index its text for search."""
     source = queries.source(project_id)
     project, account, text = source.project, source.settlement, source.text
     measure = queries.measured(project.proposal_id)
@@ -68,7 +68,7 @@ def enter(project_id: int, now: datetime) -> None:
 
 
 def judge(made: Evaluation) -> None:
-    """Residents said whether it was solved; a later evaluation that nobody answered takes nothing back."""
+    """Copy an evaluation's verdict to the project's library entry. An inconclusive one leaves the earlier verdict."""
     row = db.session.get(PastProject, made.project_id)
     if row is not None:
         row.asked = True
@@ -77,7 +77,10 @@ def judge(made: Evaluation) -> None:
 
 
 def enter_missing(now: datetime) -> int:
-    """List every settled project that has no entry; how many. For an application older than the library."""
+    """Add settled projects that lack a library entry and return how many.
+
+    Used when upgrading from releases without the library.
+    """
     missing = queries.unlisted()
     for project_id in missing:
         enter(project_id, now)
@@ -88,7 +91,7 @@ def enter_missing(now: datetime) -> int:
 
 
 def write_lesson(by: Actor, project: Project, lesson: str, measure: Measure | None, now: datetime) -> None:
-    """What others should know who plan the same, and what its quantity counts; public, and may be written anew."""
+    """Store and publish the lesson learnt from a project, and its measured quantity, replacing earlier ones."""
     permit(by, "library.write_lesson", project.place_id, project.path)
     row = queries.past(project.code).past
     require(lesson.strip(), rules.LESSON_NEEDED)
@@ -104,7 +107,9 @@ def write_lesson(by: Actor, project: Project, lesson: str, measure: Measure | No
 
 
 def copy(by: Actor, past: PastProject, cycle: Cycle, now: datetime) -> Proposal:
-    """Begin a draft with a past project's words and what it really cost; where and for whom stays to be said."""
+    """Create and return a draft proposal from a past project's text and actual cost (capped), leaving location and
+    beneficiaries blank.
+    """
     permit(by, "library.copy", cycle.place_id, cycle.path)
     source = queries.source(past.project_id)
     text = redact_version(source.text) if source.text else None

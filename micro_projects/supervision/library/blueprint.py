@@ -1,4 +1,4 @@
-"""The package's blueprint; its pages are in every ``*views.py`` below this folder."""
+"""The package's blueprint. Routes are in the ``*views.py`` modules."""
 
 from flask import Blueprint
 

@@ -1,4 +1,4 @@
-"""The library's line of a desk (工作台): one statement."""
+"""Task-list items for the project library."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ LESSON = N_("项目“%(project)s”办完了：写一两句经验，给别的�
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Projects whose lesson nobody wrote yet."""
+    """Return a community worker's tasks to write lessons for evaluated projects that have none."""
     paths = [h.path for h in actor.holdings if h.role == "worker"]
     if not paths:
         return []

@@ -1,4 +1,4 @@
-"""Forms of the library: shape only."""
+"""Forms for the project library."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from micro_projects.web.forms import Form, at_most, required
 
 
 class Lesson(Form):
-    """One paragraph, and what the price is to be divided by."""
+    """The form for a project's lesson and the quantity used to compute its unit price."""
 
     lesson = TextAreaField(
         _l("经验"),
@@ -32,7 +32,7 @@ class Lesson(Form):
     )
 
     def validate(self, extra_validators: object = None) -> bool:
-        """Three fields or none."""
+        """Validate the form, requiring item, quantity and unit to be all filled or all empty."""
         fine = super().validate(extra_validators)
         given = [self.what, self.quantity, self.unit]
         empty = [field for field in given if not field.data]
@@ -43,7 +43,7 @@ class Lesson(Form):
         return fine
 
     def measure(self) -> Measure | None:
-        """What it counts; None when nobody can say."""
+        """Return the submitted item, unit and quantity, or None if they are blank."""
         if not self.quantity.data:
             return None
         return Measure(self.what.data, self.unit.data, int(self.quantity.data * 1000))

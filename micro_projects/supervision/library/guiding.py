@@ -1,4 +1,4 @@
-"""What similar past projects cost, as a piece of the form in which a proposal is written."""
+"""The price guidance fragment of the proposal form."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.supervision.library import queries, rules
 
 
 def price_guidance(path: str, title: str, wish: str, kind: str) -> Markup:
-    """Ranges and links, for a proposal of the community at `path`; says so when there are none. Three statements."""
+    """Render the cost range of past projects similar to a proposal being written in the community at `path`."""
     found = queries.alike(title, wish, kind, path)
     told = rules.guidance(found, f"{title}\n{wish}")
     return Markup(  # nosec B704 - a template of ours, escaped there

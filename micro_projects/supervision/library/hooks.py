@@ -1,4 +1,4 @@
-"""What the library answers and hears: prices for who proposes, settled and evaluated projects."""
+"""Hook implementations for the project library."""
 
 from __future__ import annotations
 
@@ -23,7 +23,9 @@ from micro_projects.web.i18n.messages import Sentence
 
 
 def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
-    """A final account makes an entry, an evaluation's result judges it."""
+    """Add a library entry when a final account (E4) is published, and update its verdict on an evaluation result
+    (E5).
+    """
     if kind == "notice.E4":
         actions.enter(ref.id, at)
     elif kind == "notice.E5":
@@ -33,7 +35,7 @@ def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
-    """Its entry, once it is settled."""
+    """Return the (label, URL) link to a project's library entry; empty until it is settled."""
     if project.state not in closing.SETTLED:
         return []
     return [(_("在资料库里：单价、经验、参照提案"), url_for("library.past", code=project.code))]

@@ -1,4 +1,4 @@
-"""Past projects as one looks them up: written from their final account and evaluation, found by their words."""
+"""Database models for the project library and its search index."""
 
 from datetime import date, datetime
 
@@ -23,7 +23,7 @@ _REVERSED = (
     .correlate_except(PaymentRequest)
     .scalar_subquery()
 )
-"""What of an advance came back by a reversal after it was asked back, and before the account was closed."""
+"""The part of an advance recovered by reversal between the demand for repayment and the final account."""
 _SAID_BACK = (
     select(Strike.id)
     .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
@@ -32,11 +32,11 @@ _SAID_BACK = (
     .correlate_except(Strike, Posting)
     .exists()
 )
-"""The final account counted it as paid back, and that was struck only later."""
+"""Whether the final account counted an advance as repaid and that posting was cancelled later."""
 
 
 class PastProject(Base):
-    """A settled project (做过的项目) with what it really cost."""
+    """A library entry (做过的项目): a settled project with its actual cost."""
 
     __tablename__ = "past_project"
     __table_args__ = (
@@ -56,24 +56,25 @@ class PastProject(Base):
     kind: Mapped[str]
     title: Mapped[str]
     wish: Mapped[str]
-    """What was to be done, as resolved."""
+    """The work as approved."""
     what: Mapped[str]
-    """What the quantity counts: the largest countable line of the professional price, or as the worker says."""
+    """The item that `quantity` counts: the costliest countable line of the expert estimate, or as entered by staff.
+    """
     unit: Mapped[str]
     quantity: Mapped[int | None] = mapped_column(BigInteger)
-    """In thousandths."""
+    """In thousandths of the unit."""
     resolved: Mapped[Money]
     cost: Mapped[Money]
-    """What was paid, with what the final account keeps back for defects and leaves owed for verified work."""
+    """The amount paid, plus retention and amounts still owed in the final account."""
     started_on: Mapped[date]
     in_use_on: Mapped[date]
     maintainer: Mapped[str]
     solved: Mapped[bool | None]
-    """What the newest evaluation says; None: not asked yet, or too few answered."""
+    """The latest conclusive evaluation's verdict; None if there is none."""
     asked: Mapped[bool]
-    """Whether an evaluation is over: from then on a lesson is wanted."""
+    """Whether an evaluation has closed, after which a lesson is requested."""
     lesson: Mapped[str]
-    """What others can learn from it; empty until a worker wrote it."""
+    """The lesson learnt; empty until a community worker writes it."""
     listed_at: Mapped[datetime]
     owed_back: Mapped[Money | None] = column_property(
         select(func.sum(AdvanceOwed.amount - _REVERSED, type_=AdvanceOwed.amount.type))
@@ -84,31 +85,31 @@ class PastProject(Base):
         .correlate_except(AdvanceOwed, Settlement)
         .scalar_subquery()
     )
-    """What of `cost` replaced firms still had to pay back when the account was closed."""
+    """The part of `cost` that replaced contractors still had to repay at the final account."""
     any_withheld: Mapped[bool] = column_property(telling.any_withheld(place_id, NOTICES), deferred=True)
 
     @property
     def spent(self) -> Money:
-        """What the work really cost: an advance that no work earned bought nothing."""
+        """The real cost of the work: `cost` less unearned advances."""
         return self.cost - (self.owed_back or ZERO)
 
 
 class PastTerm(Base):
-    """One word by which a past project is found."""
+    """A search term of a past project."""
 
     __tablename__ = "past_term"
     __table_args__ = (Index("ix_past_term_project_id", "project_id"), {"sqlite_with_rowid": False})
 
     term: Mapped[str] = mapped_column(primary_key=True)
     kind: Mapped[str] = mapped_column(primary_key=True)
-    """The project's, and once more the empty one: so that the newest of all kinds are read as quickly."""
+    """Each term is stored with the project's kind and with an empty kind, so that searching all kinds is as fast."""
     project_id: Mapped[int] = mapped_column(
         ForeignKey("past_project.project_id"), primary_key=True, autoincrement=False
     )
 
 
 never_deleted("past_project")
-# What it cost is what its final account says, whoever writes here.
+# The cost must equal the final account's.
 _ACCOUNT = (
     "NOT EXISTS (SELECT 1 FROM settlement s WHERE s.project_id = NEW.project_id "
     "AND s.paid + s.retention + s.owed = NEW.cost)"

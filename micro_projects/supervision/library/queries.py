@@ -1,4 +1,4 @@
-"""Looking up past projects: by words, kind and place. Each a fixed number of statements."""
+"""Queries for searching the project library and building its entries."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from micro_projects.supervision.library.models import PastProject, PastTerm
 from micro_projects.supervision.library.rules import Past
 
 MOST = 60
-"""Results of a search by words; who needs others says it more exactly."""
+"""The maximum results of a substring search."""
 
 
 class Listed(NamedTuple):
@@ -44,6 +44,7 @@ class Listed(NamedTuple):
 
 
 def _listed() -> Select[PastProject, str, Place]:
+    """Build the base query for past projects with their code and community."""
     return (
         select(PastProject, SubjectRow.code, Place)
         .join(SubjectRow, SubjectRow.id == PastProject.project_id)
@@ -52,14 +53,16 @@ def _listed() -> Select[PastProject, str, Place]:
 
 
 def past(code: str) -> Listed:
-    """One of them; refused (404) when there is none."""
+    """Return the library entry for a project code. Raises `Refused` (404) if there is none."""
     query = _listed().where(SubjectRow.kind == "project", SubjectRow.code == code)
     query = query.options(undefer(PastProject.any_withheld))
     return Listed(*require_found(db.session.execute(query).first(), rules.NOT_LISTED))
 
 
 def newest(kind: str, place_id: int | None, before: int, limit: int) -> list[Listed]:
-    """Without words: the newest first, after one of them."""
+    """Return a page of past projects, newest first, with ids below `before`, optionally filtered by kind and
+    community.
+    """
     query = _narrowed(_listed(), kind, place_id)
     if before:
         query = query.where(PastProject.project_id < before)
@@ -68,7 +71,7 @@ def newest(kind: str, place_id: int | None, before: int, limit: int) -> list[Lis
 
 
 class Done(NamedTuple):
-    """What was made lately: the project, its code, and a photo of how it looks now."""
+    """A recently completed project with its code and a photo of the result."""
 
     past: PastProject
     code: str
@@ -76,12 +79,13 @@ class Done(NamedTuple):
 
 
 def newly_done(place_id: int, limit: int) -> list[Done]:
-    """A community's newest past projects: one statement."""
+    """Return a community's newest past projects with their photos."""
     return [Done(*row) for row in db.session.execute(*_newly_done(place_id, limit))]
 
 
 @built_once
 def _newly_done(place_id: int, limit: int) -> Select[PastProject, str, File]:
+    """Build the query for a community's newest past projects with their acceptance photos."""
     photo = select(func.max(Acceptance.after_file_id)).where(Acceptance.project_id == PastProject.project_id)
     return (
         select(PastProject, SubjectRow.code, File)
@@ -94,7 +98,10 @@ def _newly_done(place_id: int, limit: int) -> Select[PastProject, str, File]:
 
 
 def search(words: str, kind: str = "", place_id: int | None = None) -> list[Listed]:
-    """Those that share words with what was typed, the most alike first: three statements."""
+    """Return past projects matching the search text, most similar first.
+
+    Text without indexable terms is matched against titles.
+    """
     mine = similar_rules.weights(words, "")
     if mine:
         rows = _candidates(mine, kind, place_id)
@@ -106,7 +113,7 @@ def search(words: str, kind: str = "", place_id: int | None = None) -> list[List
 
 
 def alike(title: str, wish: str, kind: str, path: str) -> list[Past]:
-    """Past projects like a proposal that is written, of its kind: of equals the nearest first. Three statements."""
+    """Return the past projects of this kind most similar to a proposal's text, those in the area `path` first."""
     mine = similar_rules.weights(title, wish)
     rows = _candidates(mine, kind, None) if mine else {}
     texts = [similar_rules.Text(r.past.project_id, r.past.title, r.past.wish) for r in rows.values()]
@@ -115,14 +122,16 @@ def alike(title: str, wish: str, kind: str, path: str) -> list[Past]:
 
 
 def _past(one: Listed) -> Past:
+    """Convert a library entry to the form used for price guidance."""
     row = one.past
     return Past(one.code, row.title, row.unit, row.quantity, row.spent, row.path, row.in_use_on.year)
 
 
 def _candidates(mine: dict[str, float], kind: str, place_id: int | None) -> dict[int, Listed]:
-    """The past projects that share most words, by id."""
+    """Return, by id, the past projects that share the rarest of the weighted search terms `mine`."""
 
     def having(term: str) -> Select[int]:
+        """Build the query for ids of past projects that contain a term, within the kind and community filters."""
         query = select(PastTerm.project_id.label("id")).where(PastTerm.term == term, PastTerm.kind == kind)
         if place_id:
             there = PastProject.project_id == PastTerm.project_id
@@ -136,16 +145,17 @@ def _candidates(mine: dict[str, float], kind: str, place_id: int | None) -> dict
 
 
 def _narrowed(query: Any, kind: str, place_id: int | None) -> Any:
+    """Filter a past-project query by kind and community, where given."""
     if kind:
         query = query.where(PastProject.kind == kind)
     return query.where(PastProject.place_id == place_id) if place_id else query
 
 
-# -- from what an entry is written ------------------------------------------------------------------------
+# Source data for entries
 
 
 def cycle_for(place_id: int, now: datetime) -> Cycle | None:
-    """The community's cycle that takes proposals now."""
+    """Return the community's earliest open cycle whose proposing window has not ended, or None."""
     query = (
         select(Cycle)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
@@ -157,7 +167,7 @@ def cycle_for(place_id: int, now: datetime) -> Cycle | None:
 
 
 class Source(NamedTuple):
-    """A settled project with the parts that its entry tells of."""
+    """The records from which a settled project's library entry is built."""
 
     project: Project
     settlement: Settlement
@@ -167,12 +177,13 @@ class Source(NamedTuple):
 
 
 def source(project_id: int) -> Source:
-    """What is known of a settled project: one statement."""
+    """Return a settled project with its final account, last acceptance, first contract and proposal text."""
     return Source(*db.session.execute(*_select_source(project_id)).one())
 
 
 @built_once
 def _select_source(project_id: int) -> Select[Project, Settlement, Acceptance, Contract, ProposalVersion]:
+    """Build the query for a settled project's records, with the columns of `Source`."""
     first = select(func.min(Contract.id)).where(Contract.project_id == project_id).scalar_subquery()
     last = select(func.max(Acceptance.id)).where(Acceptance.project_id == project_id).scalar_subquery()
     return (
@@ -190,31 +201,32 @@ def _select_source(project_id: int) -> Select[Project, Settlement, Acceptance, C
 
 
 def measured(proposal_id: int) -> rules.Measure | None:
-    """What the professional price in force counts."""
+    """Return the main item, unit and quantity in a proposal's current expert estimate, or None."""
     row = opinion_queries.in_force([proposal_id]).get(proposal_id)
     price = row.of.get("price") if row else None
     return rules.measure(opinion_queries.items([price.id]).get(price.id, ())) if price else None
 
 
 def unlisted() -> list[int]:
-    """Settled projects without an entry: of an application older than the library."""
+    """Return the ids of settled projects that have no library entry."""
     there = select(PastProject.project_id)
     return list(db.session.scalars(select(Settlement.project_id).where(Settlement.project_id.not_in(there))))
 
 
 def evaluated(project_id: int) -> Evaluation | None:
-    """The newest evaluation of a project that is over."""
+    """Return a project's newest closed evaluation, or None."""
     query = select(Evaluation).where(Evaluation.project_id == project_id, Evaluation.closed_at.is_not(None))
     return db.session.scalar(query.order_by(Evaluation.number.desc()).limit(1))
 
 
 def without_lesson(paths: Sequence[str]) -> list[tuple[str, str]]:
-    """Evaluated projects below some places of which nobody wrote what was learned, as (code, title)."""
+    """Return (code, title) of evaluated projects in the areas that have no lesson yet."""
     return [(row[0], row[1]) for row in db.session.execute(*_without_lesson(paths))]
 
 
 @built_once
 def _without_lesson(below: Sequence[str]) -> Select[str, str]:
+    """Build the query for (code, title) of evaluated projects that have no lesson yet."""
     query = select(SubjectRow.code, PastProject.title).join(
         SubjectRow, SubjectRow.id == PastProject.project_id
     )

@@ -1,4 +1,4 @@
-"""What past projects say about a price, what one of a thing cost, and when there is too little to say. Pure."""
+"""Pure rules for unit prices and price guidance from past projects."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 
 LUMPS = frozenset("项 批 宗 式 笔".split())
-"""Units that count nothing: “one lot of material”."""
+"""Lump-sum units, which give no meaningful unit price."""
 SHOWN = 5
-"""So many past projects stand behind a range."""
+"""The maximum number of past projects behind a price range."""
 ENOUGH = 2
-"""So many must count in the same unit to say what one of them costs, where more than one was found."""
+"""The minimum projects sharing a unit to quote a unit price, unless only one was found."""
 LONGEST_LESSON = 400
 
 NOT_LISTED = Refusal(
@@ -32,7 +32,7 @@ NO_CYCLE = Refusal(
 
 
 class Item(Protocol):
-    """A line of a professional price."""
+    """A line of an expert cost estimate."""
 
     @property
     def item(self) -> str: ...
@@ -45,7 +45,7 @@ class Item(Protocol):
 
 
 class Measure(NamedTuple):
-    """What a project is measured by: 10 木质座椅, counted in 张; the quantity in thousandths."""
+    """A project's main item, unit and quantity in thousandths, such as 木质座椅, 张, 10,000."""
 
     what: str
     unit: str
@@ -53,7 +53,7 @@ class Measure(NamedTuple):
 
 
 def measure(items: Iterable[Item]) -> Measure | None:
-    """The dearest line that counts something; None when every line is a lump."""
+    """Return the measure of the costliest estimate line with a countable unit; None if all are lump sums."""
     counted = [one for one in items if one.unit not in LUMPS]
     if not counted:
         return None
@@ -62,12 +62,12 @@ def measure(items: Iterable[Item]) -> Measure | None:
 
 
 def each(cost: Money, quantity: int | None) -> Money | None:
-    """What one of them cost, half a fen rounded up."""
+    """Return the unit price for a quantity in thousandths, rounding half a fen up; None without a quantity."""
     return Money((2000 * cost.fen + quantity) // (2 * quantity)) if quantity else None
 
 
 class Past(NamedTuple):
-    """A past project as the guidance needs it."""
+    """The data of a past project used for price guidance."""
 
     code: str
     title: str
@@ -79,7 +79,7 @@ class Past(NamedTuple):
 
 
 class Guidance(NamedTuple):
-    """What similar past projects cost: a range, what one of them cost, and what that makes of the typed number."""
+    """Price guidance: similar past projects with their total and unit price ranges."""
 
     past: Sequence[Past]
     low: Money
@@ -88,22 +88,25 @@ class Guidance(NamedTuple):
     each_low: Money | None
     each_high: Money | None
     typed: int | None
-    """How many the proposal speaks of, in thousandths."""
+    """The quantity mentioned in the proposal, in thousandths."""
 
     @property
     def would(self) -> tuple[Money, Money] | None:
-        """What the typed number would cost at those prices."""
+        """The (low, high) cost of the proposal's quantity at past unit prices, or None if either is unknown."""
         if self.typed is None or self.each_low is None or self.each_high is None:
             return None
         return _times(self.each_low, self.typed), _times(self.each_high, self.typed)
 
 
 def _times(price: Money, thousandths: int) -> Money:
+    """Multiply a unit price by a quantity in thousandths, rounding to the nearest fen."""
     return Money((price.fen * thousandths + 500) // 1000)
 
 
 def guidance(found: Sequence[Past], text: str) -> Guidance | None:
-    """What `found`, the most alike first, say about a proposal's `text`; None when nothing was found."""
+    """Compute price guidance for a proposal's `text` from similar projects, most similar first; None if there are
+    none.
+    """
     if not found:
         return None
     past = found[:SHOWN]
@@ -129,7 +132,7 @@ _NUMBER = r"(\d+(?:,\d{3})*(?:\.\d{1,3})?|(?<!\d)[零一二两三四五六七八
 
 
 def number_of(text: str, unit: str) -> int | None:
-    """How many of a unit a text speaks of first, in thousandths: “装四张”, “10 张”, “180米”."""
+    """Return the first quantity of `unit` in the text (“装四张”, “10 张”, “180米”), in thousandths, or None."""
     met = re.search(_NUMBER + re.escape(unit), text)
     if met is None or "万" in met[1]:  # zh only
         return None
@@ -141,7 +144,7 @@ def number_of(text: str, unit: str) -> int | None:
 
 
 def _chinese(written: str) -> int:
-    """Up to 9,999, as people write it: 四, 十二, 二十, 一百零五."""
+    """Parse a Chinese numeral up to 9,999, such as 四, 十二 or 一百零五."""
     total = digit = 0
     for char in written:
         if char in _POWERS:

@@ -1,4 +1,4 @@
-"""The library of past projects: found by words, kind and community; one of them; its lesson; a copy of it."""
+"""Views for searching the project library, writing lessons and copying a project into a proposal."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from micro_projects.web.transactions import begin_create
 @bp.get("/library")
 @allow("library.read")
 def search(words: str = "") -> Any:
-    """Past projects: those like what was typed, or the newest."""
+    """Show past projects matching the ``q``, ``kind`` and ``place`` arguments, or the newest."""
     words, kind = clean_line(request.args.get("q", "")[:MOST_TYPED]), request.args.get("kind", "")
     kind, there = kind if kind in KINDS else "", {p.code: p for p in places.communities()}
     place = there.get(request.args.get("place", ""))
@@ -68,11 +68,12 @@ def search(words: str = "") -> Any:
 @bp.get("/library/<code>")
 @allow("library.read")
 def past(code: str) -> Any:
-    """One past project: what it was, what it cost, what was learned."""
+    """Show a past project with its cost, verdict and lesson."""
     return _past(code)
 
 
 def _past(code: str, refused: Refused | None = None) -> Any:
+    """Return a past project's page with any error, and the HTTP status."""
     one, by = queries.past(code), get_actor_or_none()
     text = queries.source(one.past.project_id).text if one.past.any_withheld else None
     page = render_template(
@@ -97,7 +98,7 @@ def _past(code: str, refused: Refused | None = None) -> Any:
 @bp.get("/library/<code>/lesson")
 @allow("library.write_lesson")
 def lesson(code: str) -> Any:
-    """What was learned, as it stands."""
+    """Show the form for writing or editing a project's lesson."""
     row = queries.past(code).past
     number = quantity(row.quantity) if row.quantity else None
     form = Lesson(formdata=None, lesson=row.lesson, what=row.what, unit=row.unit)
@@ -106,6 +107,7 @@ def lesson(code: str) -> Any:
 
 
 def _lesson(code: str, form: Lesson, refused: Refused | None = None) -> str:
+    """Check permission and render the lesson form with any error."""
     one = queries.past(code)
     permit(get_actor(), "library.write_lesson", one.past.place_id, one.past.path)
     record_version(_written(one.past))
@@ -119,16 +121,18 @@ def _lesson(code: str, form: Lesson, refused: Refused | None = None) -> str:
 
 
 def _written(row: PastProject) -> str:
+    """Return the entry's editable fields as a string, for use as an optimistic-locking version."""
     return repr((row.lesson, row.what, row.quantity, row.unit))
 
 
 @bp.post("/library/<code>/lesson")
 @allow("library.write_lesson")
 def write_lesson(code: str) -> Any:
-    """Publish it."""
+    """Save and publish the submitted lesson, then redirect to the library entry."""
     form = Lesson()
 
     def do(at: datetime) -> None:
+        """Save the lesson, unless it has changed since the form was shown."""
         require_unchanged(_written(queries.past(code).past))
         actions.write_lesson(get_actor(), projects.project(code), form.lesson.data, form.measure(), at)
 
@@ -144,7 +148,7 @@ def write_lesson(code: str) -> Any:
 @bp.post("/library/<code>/copy")
 @allow("library.copy")
 def copy(code: str) -> Any:
-    """A draft in one's own community that begins with these words and this price."""
+    """Create a draft proposal in the user's community from a past project and redirect to its editor."""
     row, by = queries.past(code).past, get_actor()
     return handle_form(
         None,
@@ -160,7 +164,7 @@ def copy(code: str) -> Any:
 @bp.get("/c/<place>/costs")
 @allow("library.read")
 def costs(place: str) -> Any:
-    """What similar projects cost, while a proposal is typed: a piece of a page for similar.js."""
+    """Return the price guidance HTML fragment that similar.js fetches while a proposal is typed."""
     title, wish = (request.args.get(name, "")[:MOST_TYPED] for name in ("title", "wish"))
     kind = request.args.get("kind", "")
     community = places.place(place)

@@ -1,4 +1,7 @@
-"""Who may supervise, inspect, find, answer, audit. A supervisor also has to be drawn for the very project."""
+"""Permissions for supervision and findings.
+
+Commands also check that a supervisor serves on the particular project.
+"""
 
 from micro_projects.web.access import ANYONE, ON_ROLL, SIGNED_IN, THE_CLOCK, role
 

@@ -1,4 +1,4 @@
-"""Invariant 9 on the data: nobody supervises what they proposed or contract for; seats were drawn."""
+"""The consistency check for invariant 9: supervisors were drawn and do not supervise their own projects."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ CHECK = "9 three people"
 
 
 def seats() -> Iterator[Finding]:
-    """No supervisor is the author or the contractor, and each came out of a drawn lot of that project."""
+    """Yield a finding for each supervisor who is the project's author or contractor, or was not drawn for it."""
     contracts_for = exists().where(
         Award.project_id == Supervisor.project_id,
         Award.cancelled_at.is_(None),

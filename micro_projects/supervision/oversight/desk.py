@@ -1,4 +1,4 @@
-"""The oversight package's lines of a desk (工作台)."""
+"""Task-list items for supervision and findings."""
 
 from __future__ import annotations
 
@@ -18,7 +18,9 @@ TAKEN_OVER = N_("复查发现事项%(code)s：提出人已经卸任")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """What waits for somebody here; at most three statements."""
+    """Return the actor's supervision tasks: draws to prepare, projects to supervise or volunteer for, and findings
+    to answer or review.
+    """
     items = []
     if actor.roles & {"worker", "moderator"}:
         items += [
@@ -42,6 +44,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _own(p: desk_queries.OfProject) -> DeskItem:
+    """Build the task to visit a project the user supervises, or to volunteer for its open call."""
     if p.serves:
         return DeskItem(SERVE, "oversight.tasks_page", {}, None, {"title": p.title})
     return DeskItem(CALL, "oversight.call", {"code": p.code}, p.call.consent_until, {"title": p.title})

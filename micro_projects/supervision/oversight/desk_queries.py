@@ -1,4 +1,4 @@
-"""What waits for somebody here: three statements."""
+"""Queries behind the supervision tasks."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from micro_projects.web import context
 
 
 class OfProject(NamedTuple):
-    """A project with its call, and what somebody is in it."""
+    """A project with its call for supervisors, and whether the user serves on it."""
 
     code: str
     title: str
@@ -37,7 +37,7 @@ class OfProject(NamedTuple):
 
 
 def lots_to_prepare(actor: Actor, now: datetime) -> Sequence[OfProject]:
-    """Calls that are over and wait for their lot, in the places of a worker or moderator."""
+    """Return the projects in the actor's areas whose call has closed and whose supervisor draw must be prepared."""
     return [
         OfProject(row[0], row[1], row[2], False) for row in db.session.execute(*_lots_to_prepare(actor, now))
     ]
@@ -45,6 +45,7 @@ def lots_to_prepare(actor: Actor, now: datetime) -> Sequence[OfProject]:
 
 @built_once
 def _lots_to_prepare(actor: Actor, now: datetime) -> Executable:
+    """Build the query for projects in the actor's areas whose supervisor draw must be prepared."""
     return (
         select(SubjectRow.code, Project.title, Supervision)
         .join(Project, Project.id == Supervision.project_id)
@@ -61,12 +62,13 @@ def _lots_to_prepare(actor: Actor, now: datetime) -> Executable:
 
 
 def own_projects(actor: Actor, now: datetime) -> Sequence[OfProject]:
-    """Projects one supervises, and open calls in one's community that one has not answered."""
+    """Return the projects that the actor supervises, and open calls in their community that they could still join."""
     return [OfProject(*row) for row in db.session.execute(*_own_projects(actor, now))]
 
 
 @built_once
 def _own_projects(actor: Actor, now: datetime) -> Executable:
+    """Build the query for the actor's supervised projects and the open calls they are eligible for."""
     serves = select(Supervisor.id).where(
         Supervisor.project_id == Supervision.project_id,
         Supervisor.person_id == actor.id,
@@ -94,7 +96,7 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
 
 
 def _seats_of(person_id: int) -> ScalarSelect[int]:
-    """On how many open projects somebody serves."""
+    """Return a subquery counting the unfinished projects that a person supervises."""
     seat, its = get_alias(Supervisor, "seat"), get_alias(Project, "its")
     query = select(func.count()).select_from(seat).join(its, its.id == seat.project_id)
     query = query.where(
@@ -104,12 +106,13 @@ def _seats_of(person_id: int) -> ScalarSelect[int]:
 
 
 def findings(actor: Actor, now: datetime | None = None) -> Sequence[Finding]:
-    """Findings that wait for one's answer, or for one's look at the answer."""
+    """Return the findings awaiting the actor's answer or review, earliest due first."""
     return db.session.scalars(*_findings(actor, review_queries.day(now or context.now()))).all()
 
 
 @built_once
 def _findings(actor: Actor, today: date) -> Executable:
+    """Build the query for findings awaiting the actor's answer or review."""
     mine = (
         select(Contract.project_id)
         .join(Contractor, Contractor.id == Contract.contractor_id)

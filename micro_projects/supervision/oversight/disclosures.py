@@ -1,4 +1,4 @@
-"""What this package puts in the public log. Shown in docs/disclosures.md."""
+"""The kinds of public log entry that supervision writes."""
 
 from __future__ import annotations
 
@@ -101,4 +101,4 @@ CODES = {
     "state": FINDING_STATES,
     "tiers": TIER_NAMES,
 }
-"""What the codes in those facts are called, by the key they stand under (`kernel.disclosure.Codes`)."""
+"""Labels for the codes in these entries' facts, by fact key (`kernel.disclosure.Codes`)."""

@@ -1,4 +1,4 @@
-"""Forms of oversight: shape only."""
+"""Forms for supervision and findings. Business rules are checked by the commands."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from micro_projects.web.forms import Form, at_most, reject_personal_numbers, req
 
 
 class Consent(Form):
-    """Putting oneself forward."""
+    """The form for volunteering as a supervisor and declaring no conflict of interest."""
 
     declared = BooleanField(
         _l("我和提案人、承接单位没有亲属、雇佣或买卖关系，也没有经手这个项目。"),
@@ -33,7 +33,7 @@ class Consent(Form):
 
 
 class PrepareLot(Form):
-    """The public number not known yet."""
+    """The form that names the future public number that will seed the draw."""
 
     number_source = StringField(
         _l("公开号码的来源"),
@@ -51,7 +51,7 @@ class PrepareLot(Form):
 
 
 class Visit(Form):
-    """What was seen, by check-list, words and up to three photos."""
+    """The site visit form: checklist, notes and up to three photos."""
 
     visited_on = DateField(_l("查看日期"), [required(_l("请填写日期。"))])
     text = TextAreaField(
@@ -67,11 +67,11 @@ class Visit(Form):
     alt3 = AltField(_l("照片三说明"), of="photo3")
 
     def found(self) -> dict[str, str]:
-        """The check-list as ticked."""
+        """Return the checklist answers, by item."""
         return {item: self[item].data for item in rules.CHECKS if self[item].data}
 
     def photos(self) -> list[tuple[Any, str]]:
-        """Prepared photos with their words."""
+        """Return (prepared file, description) for each uploaded photo."""
         pairs = ((self.photo1, self.alt1), (self.photo2, self.alt2), (self.photo3, self.alt3))
         return [(photo.prepared, alt.data) for photo, alt in pairs if photo.prepared]
 
@@ -90,20 +90,20 @@ for _item, _text in rules.CHECKS.items():
 
 
 class Sent(Form):
-    """What a phone says of an entry, beside what somebody wrote in it."""
+    """The metadata of an offline submission: its idempotency key and when it was written."""
 
     key = StringField(validators=[Regexp(r"[0-9a-f]{32}\Z")])
     written_at = IntegerField(validators=[required(), NumberRange(0, 2**32)])
-    """Seconds since 1970, by the phone's clock."""
+    """Unix time by the phone's clock."""
 
     @property
     def at(self) -> datetime:
-        """The same as an instant."""
+        """`written_at` as a UTC datetime."""
         return datetime.fromtimestamp(self.written_at.data, UTC)
 
 
 class Report(Form):
-    """Three sentences at the end."""
+    """The form for a supervisor's three-sentence final report."""
 
     looked = TextAreaField(_l("我看了什么"), [required(), at_most(300), reject_personal_numbers])
     good = TextAreaField(_l("哪里好"), [required(), at_most(300), reject_personal_numbers])
@@ -115,7 +115,7 @@ class Report(Form):
 
 
 class Raise(Form):
-    """A finding."""
+    """The form for raising a finding."""
 
     severity = RadioField(_l("严重程度"), [require_choice()], choices=[])
     text = TextAreaField(
@@ -148,7 +148,7 @@ class Raise(Form):
 
 
 class Answer(Form):
-    """The written answer."""
+    """The form for answering a finding."""
 
     text = TextAreaField(
         _l("书面答复"),
@@ -160,7 +160,7 @@ class Answer(Form):
 
 
 class Review(Form):
-    """The look at an answer."""
+    """The form for reviewing a finding's answer."""
 
     outcome = RadioField(
         _l("复查结果"),
@@ -178,7 +178,7 @@ class Review(Form):
 
 
 class Drop(Form):
-    """Taking a finding back."""
+    """The form for withdrawing a finding."""
 
     text = TextAreaField(
         _l("撤回原因"), [required(), at_most(1000), reject_personal_numbers], description=_l("会公开。")
@@ -186,5 +186,5 @@ class Drop(Form):
 
 
 def local(value: datetime, zone: Any) -> datetime:
-    """What a form took as local time, as an instant."""
+    """Attach the time zone to a naive datetime from a form."""
     return value.replace(tzinfo=zone)

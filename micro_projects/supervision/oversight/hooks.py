@@ -1,4 +1,4 @@
-"""What oversight answers and hears: who supervises, what holds a payment, what is open, whom silence replaces."""
+"""Hook implementations for supervision: supervisors, payment holds, open findings and overdue supervisors."""
 
 from __future__ import annotations
 
@@ -40,29 +40,29 @@ from micro_projects.web.context import now
 from micro_projects.web.formatting import last_minute
 
 SHORT = 40
-"""Characters of a finding's words that a payment's page has room for."""
+"""The maximum characters of a finding's text on a payment's page."""
 HOLDS = {
     "raised": N_("居民监督员凭发现事项%(finding)s“%(text)s”暂缓付款，等待书面答复，%(due)s前。"),
     "answered": N_(
         "居民监督员凭发现事项%(finding)s“%(text)s”暂缓付款，已经书面答复，等%(holder)s复查，%(due)s前。"
     ),
 }
-"""What holds a payment, by the finding's state: which one it is, what it says, whose turn it is."""
+"""Messages explaining a payment hold, by the finding's state."""
 
 
 def supervisors(project_id: int) -> set[int]:
-    """Who supervises a project now."""
+    """Return the ids of a project's serving supervisors."""
     return queries.serving(project_id)
 
 
 def describe(ids: Sequence[int]) -> dict[int, Described]:
-    """Findings as others speak of them."""
+    """Return the title and URL of each finding, by id."""
     rows = db.session.scalars(select(Finding).where(Finding.id.in_(ids)))
     return {f.id: Described(_("发现事项%(code)s", code=f.code), f"/findings/{f.code}") for f in rows}
 
 
 def payment_holds(project_id: int) -> list[str]:
-    """What stops a project's next payment, in words."""
+    """Return a translated explanation of each active hold on a project's payments."""
     return [
         _(
             HOLDS[f.state],
@@ -76,7 +76,7 @@ def payment_holds(project_id: int) -> list[str]:
 
 
 def payment_part(project: Project, request: PaymentRequest, by: Actor | None) -> Markup:
-    """On a payment's page: what was found about it, and the way to find something."""
+    """Render the findings section of a payment's page; empty if there are none and the user cannot raise one."""
     raises = by is not None and (
         rules.office_of(by, project.path)
         or ("supervisor" in by.roles and queries.may_supervise(project.id, by.id))
@@ -97,12 +97,12 @@ def payment_part(project: Project, request: PaymentRequest, by: Actor | None) ->
 
 
 def open_findings(project_id: int) -> list[int]:
-    """Findings about a project not closed yet."""
+    """Return the ids of a project's open findings, excluding questions."""
     return finding_queries.open_of(project_id)
 
 
 def project_defects(project_id: int) -> list[Defect]:
-    """The same with their names: what keeps a project's retention."""
+    """Return a project's open findings as the defects that block release of its retention."""
     rows = finding_queries.open_rows(project_id)
     contract = projects.contract(project_id) if rows and projects.by_id(project_id).retention_until else None
     last = finding_queries.last_chances(rows)
@@ -120,9 +120,10 @@ def project_defects(project_id: int) -> list[Defect]:
 
 
 def _to_mend_since(finding: Finding, contract: Contract | None, last: datetime | None) -> datetime | None:
-    """Only a defect of the ended work, found under its last contract and waiting for an answer, is the firm's.
+    """Return when the contractor's period to rectify a finding began, or None if none is running.
 
-    From its `last` chance on, no answer stops its days or begins them again.
+    Only an unanswered defect raised under `contract` counts. From `last`, the final rejection, answers no longer
+    stop the period.
     """
     if finding.severity not in rules.DEFECTS or finding.payment is not None:
         return None
@@ -131,7 +132,7 @@ def _to_mend_since(finding: Finding, contract: Contract | None, last: datetime |
 
 
 def project_findings(project_id: int) -> list[dict[str, Any]]:
-    """A project's findings for its page: one statement."""
+    """Return a project's findings as template rows."""
     return [
         {
             "title": _(rules.SEVERITIES[f.severity]),
@@ -147,28 +148,30 @@ def project_findings(project_id: int) -> list[dict[str, Any]]:
 
 
 def funded(project: Project, by: Actor, now: datetime) -> None:
-    """X2 begins."""
+    """Open the call for supervisors when a project is funded (X2)."""
     supervision_actions.open_call(project, by, now)
 
 
 def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
-    """The lot for supervisors was drawn."""
+    """Seat a project's supervisors once their random draw is complete."""
     seat_actions.drawn(lot, members, by, now)
 
 
 def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
-    """Supervisors let a limit pass (X8): as many are replaced as stand by, and all who must stand aside."""
+    """Replace supervisors who missed the deadline for task `what`, as far as reserves allow, and any who are
+    recused (X8).
+    """
     began = [wait.since for wait in projects.late(project_id, now) if wait.what == what]
     seat_actions.replace_silent(by, projects.by_id(project_id), max(began, default=now), now)
 
 
 def marks_denied(round_: SubjectRow, text: str, by: Actor, now: datetime) -> None:
-    """In an auditor's sample somebody marked as having voted says that they did not."""
+    """Raise a serious finding against a round when a sampled resident recorded as having voted denies it."""
     finding_actions.raise_finding(by, round_, "serious", text, now)
 
 
 def lot_wanted() -> ColumnElement[bool]:
-    """Until the project is over."""
+    """Return the SQL condition that a supervisor draw is still needed, meaning its project is not final."""
     return exists().where(Project.id == Lot.subject_id, Project.state.not_in(sorted(PROJECT.finals)))
 
 

@@ -12,7 +12,7 @@ from micro_projects.supervision.oversight.findings.models import Finding
 
 
 class Task(NamedTuple):
-    """One thing to do, with where, what to bring, until when."""
+    """A field task for the phone's task list: what, where, what to bring and when."""
 
     what: str
     url: str
@@ -21,9 +21,9 @@ class Task(NamedTuple):
     bring: str
     due_at: datetime | None
     must: bool
-    """Late is late; otherwise the date is only a good one."""
+    """Whether `due_at` is a deadline rather than a recommendation."""
     kept: bool
-    """The phone opens it without a connection."""
+    """Whether its page is available offline."""
 
 
 class UnmaskingCount(Protocol):
@@ -31,11 +31,11 @@ class UnmaskingCount(Protocol):
 
     @property
     def total(self) -> int:
-        """How often it happened."""
+        """The number of unmaskings."""
 
     @property
     def last_at(self) -> datetime | None:
-        """When it last happened."""
+        """The time of the last unmasking, or None."""
 
 
 @Hook

@@ -1,4 +1,4 @@
-"""What the clock does here: says what is late and whose it is, ends the term of supervisors of final projects."""
+"""Scheduled jobs that publish overdue draws and findings, end supervisors' terms and request their reports."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ from micro_projects.supervision.oversight.visits import report_actions, report_q
 
 
 def late_lots(now: datetime) -> Iterator[Due]:
-    """Lots not prepared in time."""
+    """Yield a due job for each supervisor draw that was not prepared in time."""
     for call in queries.overdue_lots(now):
         assert call.lot_due_at is not None
         yield Due(f"{call.project_id}:{call.lot_due_at.isoformat()}", call.lot_due_at)
 
 
 def disclose_late_lot(due: Due, now: datetime) -> None:
-    """Say one."""
+    """Publish that the due project's supervisor draw is overdue, if it still is."""
     call = db.session.get_one(Supervision, int(due.key.split(":")[0]))
     project = projects.by_id(call.project_id)
     require_due(project.state not in PROJECT.finals)
@@ -38,27 +38,27 @@ def disclose_late_lot(due: Due, now: datetime) -> None:
 
 
 def late_findings(now: datetime) -> Iterator[Due]:
-    """Answers, and looks at answers, not given in time."""
+    """Yield a due job for each finding whose answer or review is overdue."""
     for finding in finding_queries.overdue(now):
         assert finding.due_at is not None
         yield Due(f"{finding.id}:{finding.due_at.isoformat()}:{finding.state}", finding.due_at)
 
 
 def disclose_late_finding(due: Due, now: datetime) -> None:
-    """Say one."""
+    """Publish that the due finding is overdue, if it still is."""
     finding = db.session.get_one(Finding, int(due.key.split(":")[0]))
     if finding.due_at is not None and finding.due_at <= now and finding.overdue_at is None:
         finding_actions.disclose_overdue(CLOCK_ACTOR, finding, now)
 
 
 def over(now: datetime) -> Iterator[Due]:
-    """Supervisors whose project is final, or who can serve no longer."""
+    """Yield a due job for each supervisor whose project is final or who can no longer serve."""
     for seat, since in queries.to_discharge(now):
         yield Due(str(seat.id), since)
 
 
 def discharge(due: Due, now: datetime) -> None:
-    """End one term."""
+    """End the due supervisor's term, seating a replacement unless the project is final."""
     seat = db.session.get_one(Supervisor, int(due.key))
     if seat.state != "serving":
         return
@@ -70,7 +70,7 @@ def discharge(due: Due, now: datetime) -> None:
 
 
 def reports(now: datetime) -> Iterator[Due]:
-    """Supervisors who look back now and were not asked yet, and those to be reminded."""
+    """Yield a due job for each supervisor who should be asked for, or reminded of, their final report."""
     for seat, since in report_queries.to_ask():
         if since < now - timedelta(days=rules.REPORT_WITHIN):
             continue
@@ -81,7 +81,7 @@ def reports(now: datetime) -> Iterator[Due]:
 
 
 def ask_report(due: Due, now: datetime) -> None:
-    """Ask one, or remind them."""
+    """Send the due supervisor the report request or reminder, unless it was already sent."""
     number, _, again = due.key.partition(":")
     seat = db.session.get_one(Supervisor, int(number))
     if (seat.reminded_at if again == "remind" else seat.asked_at) is None:

@@ -1,4 +1,4 @@
-"""The transition tables of a supervisor's seat and of a finding. Nobody else names a state."""
+"""The state machines of supervisor seats and findings, with their labels."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
 _FILLING = f"moderator worker affairs officer supervisor {CLOCK}"
-"""Those standing by are seated or passed over by who enters a lot's number, and by who resigns."""
+"""Reserves are seated or skipped in the transaction of whoever enters the draw's number or resigns."""
 SEAT = Machine(
     "supervisor",
     (

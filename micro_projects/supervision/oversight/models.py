@@ -1,4 +1,7 @@
-"""The call for supervisors, who put themselves forward, the lot's population, seats. Others in ``*_models.py``."""
+"""Database models for calls for supervisors, volunteers, draw candidates and seats.
+
+Re-exports the subpackages' models.
+"""
 
 from datetime import datetime
 
@@ -22,7 +25,7 @@ from micro_projects.supervision.oversight.visits.report_models import Supervisor
 
 
 class Supervision(Base):
-    """A project's call for supervisors (X2): open to residents until, then drawn."""
+    """A project's call for supervisors (X2), open until `consent_until` and followed by a random draw."""
 
     __tablename__ = "supervision"
 
@@ -30,15 +33,15 @@ class Supervision(Base):
     opened_at: Mapped[datetime]
     consent_until: Mapped[datetime]
     lot_due_at: Mapped[datetime | None] = mapped_column(index=True)
-    """Until when the next lot is to be prepared; none while nothing is missing."""
+    """The deadline for preparing the next draw; None if no draw is needed."""
     overdue_at: Mapped[datetime | None]
-    """When that was disclosed as overdue."""
+    """When the draw was published as overdue."""
     load: Mapped[int]
-    """How many open projects one of its supervisors may have at a time: the rule pack's number."""
+    """The maximum number of open projects per supervisor, from the cycle rules."""
 
 
 class Consent(Base):
-    """A resident puts themselves forward, declaring no interest."""
+    """A resident's application to supervise, with a declaration of no conflict of interest."""
 
     __tablename__ = "supervision_consent"
 
@@ -49,7 +52,7 @@ class Consent(Base):
 
 
 class Candidate(Base):
-    """One in a lot's population, with the tier that decides who is seated first."""
+    """A participant in a supervisor draw; `tier` decides who is seated first."""
 
     __tablename__ = "supervision_candidate"
     __table_args__ = (CheckConstraint("tier IN ('resident','council','neighbour')", name="tier"),)
@@ -58,13 +61,13 @@ class Candidate(Base):
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), primary_key=True)
     tier: Mapped[str]
     near: Mapped[bool]
-    """Lives in the grid where the project lies."""
+    """Whether they live in the project's grid."""
     household: Mapped[str]
     """A token that people of one household share within this project."""
 
 
 class Supervisor(HasState, Base):
-    """A seat, or a place in the reserve, of one project (居民监督员)."""
+    """A project's serving, reserve or former resident supervisor (居民监督员)."""
 
     __tablename__ = "supervisor"
     __table_args__ = (
@@ -85,12 +88,12 @@ class Supervisor(HasState, Base):
     lot_id: Mapped[int] = mapped_column(ForeignKey("lot.id"))
     tier: Mapped[str]
     rank: Mapped[int]
-    """Across all lots of the project, from 1: the lowest reserve is next."""
+    """The order across all the project's draws, from 1. The lowest reserve is next."""
     holding_id: Mapped[int | None] = mapped_column(ForeignKey("role_holding.id"))
     left_for: Mapped[str | None]
-    """A key of `rules.LEFT`."""
+    """The reason for leaving: ``resigned``, ``silent``, ``conflict``, ``office`` or ``finished``."""
     read_at: Mapped[datetime | None]
-    """When they confirmed that they read what a supervisor may do."""
+    """When they confirmed reading the supervisors' guide."""
     asked_at: Mapped[datetime | None]
     """When they were asked for their report."""
     reminded_at: Mapped[datetime | None]
@@ -109,7 +112,7 @@ add_check_trigger(
         "OR NEW.lot_id <> OLD.lot_id"
     ),
 )
-# X2: everybody who is seated was in a drawn lot.
+# X2: every supervisor must come from a completed draw.
 add_check_trigger(
     "supervisor_drawn",
     "supervisor",
@@ -134,7 +137,7 @@ add_check_trigger(
     columns="state",
     sqlite_if=f"NEW.state = 'serving' AND ({_OWN})",
 )
-# Nobody supervises more open projects at a time than the rule pack says, over all communities.
+# Nobody may supervise more open projects, across all communities, than the cycle rules allow.
 _OTHERS = (
     "SELECT COUNT(*) FROM supervisor s JOIN project j ON j.id = s.project_id WHERE s.person_id = NEW.person_id "
     "AND s.state = 'serving' AND s.id <> NEW.id AND j.state NOT IN"

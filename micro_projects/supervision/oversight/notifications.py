@@ -1,4 +1,4 @@
-"""What oversight writes to people, and whom a project concerns from the beginning."""
+"""Notification texts for supervision, and a project's initial followers."""
 
 from __future__ import annotations
 
@@ -28,5 +28,5 @@ CLOSED = N_("发现事项%(finding)s已经了结。")
 
 
 def carried_by(proposal_id: int, author_id: int) -> set[int]:
-    """Author, seconders and followers of the proposal: they hear of every disclosed step of the project."""
+    """Return the ids of a proposal's author, supporters and followers, who become the project's followers."""
     return {author_id, *seconders(proposal_id), *followers(proposal_id)}

@@ -1,4 +1,4 @@
-"""Reading calls, supervisors and visits."""
+"""Queries for calls for supervisors, seats and site visits."""
 
 from __future__ import annotations
 
@@ -39,27 +39,27 @@ from micro_projects.web.formatting import ZONE
 PURPOSE = "supervisors"
 
 
-# -- X2 -----------------------------------------------------------------------------------------------
+# Calls and seats (X2)
 
 
 def supervision(project_id: int) -> Supervision:
-    """A project's call; refused (404) while there is none."""
+    """Return a project's call for supervisors. Raises `Refused` (404) if there is none."""
     return require_found(db.session.get(Supervision, project_id), rules.NO_CALL)
 
 
 def call_of(project_id: int) -> Supervision | None:
-    """A project's call, if there is one."""
+    """Return a project's call for supervisors, or None."""
     return db.session.get(Supervision, project_id)
 
 
 def consent(project_id: int, person_id: int) -> Consent | None:
-    """Whether somebody put themselves forward."""
+    """Return the person's application to supervise the project, or None if there is none or it was withdrawn."""
     row = db.session.get(Consent, (project_id, person_id))
     return row if row is not None and row.withdrawn_at is None else None
 
 
 def consenting(project_id: int) -> set[int]:
-    """Who put themselves forward and stands on the roll of the project's community now."""
+    """Return the ids of the project's volunteers who are still on its community's roll."""
     query = (
         select(Consent.person_id)
         .join(SubjectRow, SubjectRow.id == Consent.project_id)
@@ -75,18 +75,18 @@ def consenting(project_id: int) -> set[int]:
 
 
 def consents(project_id: int) -> int:
-    """How many put themselves forward."""
+    """Return the number of volunteers to supervise the project."""
     query = select(func.count()).where(Consent.project_id == project_id, Consent.withdrawn_at.is_(None))
     return db.session.scalar(query) or 0
 
 
 def council(path: str, now: datetime) -> set[int]:
-    """Council members in office in the place of `path`."""
+    """Return the ids of the current council members of the community at `path`."""
     return _members([path], now)
 
 
 def neighbouring_council(path: str, now: datetime) -> set[int]:
-    """Council members in office in the other communities of the same sub-district."""
+    """Return the ids of current council members of the other communities in the same subdistrict."""
     upper = path[: path.rstrip("/").rfind("/") + 1]
     paths = db.session.scalars(
         select(Place.path).where(
@@ -99,6 +99,7 @@ def neighbouring_council(path: str, now: datetime) -> set[int]:
 
 
 def _members(paths: Sequence[str], now: datetime) -> set[int]:
+    """Return the ids of the current council members of these communities."""
     query = (
         select(RoleHolding.person_id)
         .join(Place, Place.id == RoleHolding.place_id)
@@ -112,7 +113,7 @@ def _members(paths: Sequence[str], now: datetime) -> set[int]:
 
 
 def busy(path: str, now: datetime) -> set[int]:
-    """Who holds a role that handles or audits projects there."""
+    """Return the ids of people whose role in or above the area bars them from supervising."""
     query = (
         select(RoleHolding.person_id)
         .join(Place, Place.id == RoleHolding.place_id)
@@ -126,47 +127,53 @@ def busy(path: str, now: datetime) -> set[int]:
 
 
 def candidates(lot_id: int) -> dict[int, str]:
-    """A lot's population: who, in which tier."""
+    """Return person id -> tier for a supervisor draw's participants."""
     query = select(Candidate.person_id, Candidate.tier).where(Candidate.lot_id == lot_id)
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def lots(project_id: int) -> Sequence[Lot]:
-    """A project's lots for supervisors, oldest first."""
+    """Return a project's supervisor draws, oldest first."""
     return db.session.scalars(*_select_lots(project_id)).all()
 
 
 @built_once
 def _select_lots(project_id: int) -> Select[Lot]:
+    """Build the query for a project's supervisor draws, oldest first."""
     query = select(Lot).where(Lot.subject_id == project_id, Lot.purpose == PURPOSE)
     return query.order_by(Lot.id)
 
 
 def seats(project_id: int) -> Sequence[Supervisor]:
-    """Everybody ever drawn for a project, in order."""
+    """Return a project's serving, reserve and former supervisors in rank order."""
     query = select(Supervisor).where(Supervisor.project_id == project_id)
     return db.session.scalars(query.order_by(Supervisor.rank)).all()
 
 
 def serving(project_id: int) -> set[int]:
-    """The supervisors of a project now."""
+    """Return the ids of a project's serving supervisors."""
     return set(db.session.scalars(*_select_serving(project_id)))
 
 
 @built_once
 def _select_serving(project_id: int) -> Select[int]:
+    """Build the query for the person ids of a project's serving supervisors."""
     return select(Supervisor.person_id).where(
         Supervisor.project_id == project_id, Supervisor.state == "serving"
     )
 
 
 def may_supervise(project_id: int, person_id: int) -> bool:
-    """Whether somebody serves on a project and need not stand aside: for buttons."""
+    """Return whether the person serves on the project without a conflict of interest.
+
+    Used to decide which buttons to show.
+    """
     return db.session.scalar(*_free_seat(project_id, person_id)) is not None
 
 
 @built_once
 def _free_seat(project_id: int, person_id: int) -> Select[int]:
+    """Build the query for the person's serving seat on a project, provided they have no conflict of interest."""
     seat = select(Supervisor.id).join(Project, Project.id == Supervisor.project_id)
     seat = seat.where(
         Project.id == project_id, Supervisor.person_id == person_id, Supervisor.state == "serving"
@@ -175,7 +182,7 @@ def _free_seat(project_id: int, person_id: int) -> Select[int]:
 
 
 def supervised_by(person_id: int) -> set[int]:
-    """The projects somebody supervises now."""
+    """Return the ids of the projects that the person currently supervises."""
     query = select(Supervisor.project_id).where(
         Supervisor.person_id == person_id, Supervisor.state == "serving"
     )
@@ -183,7 +190,7 @@ def supervised_by(person_id: int) -> set[int]:
 
 
 def seat_of(project_id: int, person_id: int) -> Supervisor:
-    """The seat somebody serves in; refused for everybody else."""
+    """Return the person's serving seat on the project. Raises `Refused` (403) if they have none."""
     query = select(Supervisor).where(
         Supervisor.project_id == project_id,
         Supervisor.person_id == person_id,
@@ -194,7 +201,7 @@ def seat_of(project_id: int, person_id: int) -> Supervisor:
 
 @unpacks_until("read_at")
 class Seat(NamedTuple):
-    """A seat as the page shows it."""
+    """A supervisor's seat prepared for display."""
 
     person_id: int
     name: str
@@ -205,16 +212,17 @@ class Seat(NamedTuple):
     left_for: str | None
     read_at: datetime | None
     seated: bool = True
-    """Now or once; not so for who only stood by."""
+    """Whether they serve or have served, rather than only being a reserve."""
 
 
 def seats_shown(project_id: int) -> Sequence[Seat]:
-    """Seats with public names, in order, one statement."""
+    """Return a project's supervisor seats with public names, in rank order."""
     return [Seat(*row) for row in db.session.execute(*_seats_shown(project_id))]
 
 
 @built_once
 def _seats_shown(project_id: int) -> Executable:
+    """Build the query for a project's supervisor seats, with the columns of `Seat`."""
     return (
         select(
             Supervisor.person_id,
@@ -234,7 +242,7 @@ def _seats_shown(project_id: int) -> Executable:
 
 
 def overdue_lots(now: datetime) -> Sequence[Supervision]:
-    """Calls whose lot was not prepared in time, nor disclosed as late yet."""
+    """Return unfinished projects' calls whose draw is overdue and not yet published as such."""
     query = select(Supervision).where(Supervision.lot_due_at <= now, Supervision.overdue_at.is_(None))
     query = query.join(Project, Project.id == Supervision.project_id).where(
         Project.state.not_in(PROJECT.finals)
@@ -243,7 +251,7 @@ def overdue_lots(now: datetime) -> Sequence[Supervision]:
 
 
 def to_discharge(now: datetime | None = None) -> Sequence[tuple[Supervisor, datetime]]:
-    """Supervisors whose project is final, with since when; and who is out of office `now`, or has another."""
+    """Return (seat, due time) for serving supervisors whose project is final or who can no longer serve."""
     now = now or context.now()
     rows = db.session.execute(*_to_discharge(now.astimezone(ZONE).date()))
     return [(seat, since if state in PROJECT.finals else now) for seat, state, since in rows]
@@ -251,6 +259,7 @@ def to_discharge(now: datetime | None = None) -> Sequence[tuple[Supervisor, date
 
 @built_once
 def _to_discharge(today: date) -> Executable:
+    """Build the query for serving supervisors whose project is final or who can no longer serve."""
     return (
         select(Supervisor, Project.state, Project.state_since)
         .join(Project, Project.id == Supervisor.project_id)
@@ -261,13 +270,14 @@ def _to_discharge(today: date) -> Executable:
 
 
 def cannot_serve(seat: Supervisor, now: datetime) -> bool:
-    """Whether an administrator has ended their term, or they have come to handle or audit the project."""
+    """Return whether a supervisor's role has been ended or they have taken an incompatible one."""
     query = select(_cannot_serve(now.astimezone(ZONE).date())).select_from(Supervisor)
     query = query.join(SubjectRow, SubjectRow.id == Supervisor.project_id)
     return bool(db.session.scalar(query.where(Supervisor.id == seat.id)))
 
 
 def _cannot_serve(today: date) -> ColumnElement[bool]:
+    """Return the SQL condition that a supervisor's role has ended or they hold an incompatible one."""
     held = (
         select(RoleHolding.id)
         .join(Place, Place.id == RoleHolding.place_id)
@@ -279,21 +289,21 @@ def _cannot_serve(today: date) -> ColumnElement[bool]:
     return handles | ~held.where(RoleHolding.id == Supervisor.holding_id).exists()
 
 
-# -- visits -------------------------------------------------------------------------------------------
+# Site visits
 
 
 class Visit(NamedTuple):
-    """A visit as a list shows it."""
+    """A site visit as listed, with its author's name and counts."""
 
     inspection: Inspection
     by: str
     wrong: int
-    """How many lines of the check-list were found wrong."""
+    """The number of failed checklist items."""
     photos: int
 
 
 def visits(project_id: int, limit: int = 50, before: int = 0) -> Sequence[Visit]:
-    """A project's visits, newest first, before an id (0: from the newest): one statement."""
+    """Return a page of a project's site visits, newest first, with ids below `before` (0 for the start)."""
     return [
         Visit(*row) for row in db.session.execute(*_visits(project_id, limit, before, paged=bool(before)))
     ]
@@ -301,6 +311,7 @@ def visits(project_id: int, limit: int = 50, before: int = 0) -> Sequence[Visit]
 
 @built_once
 def _visits(project_id: int, limit: int, before: int, *, paged: bool) -> Executable:
+    """Build the query for a page of a project's site visits, with the columns of `Visit`."""
     wrong = (
         select(func.count())
         .where(InspectionItem.inspection_id == Inspection.id, InspectionItem.found == "no")
@@ -325,19 +336,19 @@ def _visits(project_id: int, limit: int, before: int, *, paged: bool) -> Executa
 
 
 def inspection(code: str) -> Inspection:
-    """One visit; refused (404) when there is none."""
+    """Return the site visit with this code. Raises `Refused` (404) if there is none."""
     query = select(Inspection).options(undefer(Inspection.told)).where(Inspection.code == code)
     return require_found(db.session.scalar(query), rules.NO_INSPECTION)
 
 
 def next_visit(project_id: int) -> int:
-    """The how-many-eth visit the next one is."""
+    """Return the sequence number of the project's next site visit."""
     query = select(func.max(Inspection.number)).where(Inspection.project_id == project_id)
     return (db.session.scalar(query) or 0) + 1
 
 
 def items(inspection_id: int) -> dict[str, str]:
-    """The check-list of a visit."""
+    """Return a site visit's checklist results, by item."""
     query = select(InspectionItem.item, InspectionItem.found).where(
         InspectionItem.inspection_id == inspection_id
     )
@@ -345,7 +356,7 @@ def items(inspection_id: int) -> dict[str, str]:
 
 
 def photos(inspection_id: int) -> Sequence[File]:
-    """The photos of a visit."""
+    """Return a site visit's photos."""
     query = select(File).join(InspectionPhoto, InspectionPhoto.file_id == File.id)
     return db.session.scalars(
         query.where(InspectionPhoto.inspection_id == inspection_id).order_by(File.id)

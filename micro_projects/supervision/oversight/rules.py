@@ -1,4 +1,4 @@
-"""Who may supervise, in which order seats fill, how long a finding and its hold last: pure (X2, X7)."""
+"""Supervision constants, business-rule errors and pure rules for findings and holds (X2, X7)."""
 
 from __future__ import annotations
 
@@ -7,27 +7,27 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, require
 
 SEATS = 2
-"""Supervisors of one project."""
+"""The number of supervisors per project."""
 POPULATION = 4
-"""The lot is filled up to this many, so that somebody stands by for each seat."""
+"""The target size of a draw, so that each seat has a reserve."""
 CONSENT_DAYS = 3
-"""Working days in which residents put themselves forward."""
+"""The working days in which residents can volunteer."""
 LOT_DAYS = 5
-"""Working days after that in which the lot is to be prepared."""
+"""The further working days in which the draw must be prepared."""
 ANSWER_DAYS = {"serious": 2, "defect": 5, "note": 5, "question": 5}
-"""Working days for the written answer to a finding, by how serious it is (X7)."""
+"""The working days to answer a finding, by severity (X7)."""
 REVIEW_DAYS = 5
-"""Working days for the look at that answer."""
+"""The working days to review an answer."""
 HOLDING_ANSWERS = 2
-"""A hold ends with this many answers, however they are judged: one supervisor cannot stop payments for ever."""
+"""A hold ends at this many answers, accepted or not, so that one supervisor cannot block payments indefinitely."""
 MEND_ANEW = 2
-"""So many answers that are sent back give a firm its days to mend anew."""
+"""The number of rejected answers that restart a contractor's rectification period."""
 HOLDS_EACH = 2
-"""So often may one supervisor hold the payments of a project; after that somebody else has to see a reason."""
+"""The maximum holds per supervisor and project."""
 REPORT_DAYS = 7
-"""Days after which a supervisor is reminded of their report, once; after as many again it counts as not written."""
+"""The days until the single report reminder. After as many again, the report is shown as not written."""
 REPORT_WITHIN = 90
-"""Who served longer ago is not asked any more."""
+"""The days after the end of supervision beyond which no report is requested."""
 REPORTING = (
     "accepted",
     "settling",
@@ -37,9 +37,9 @@ REPORTING = (
     "closed_with_reservations",
     "terminated",
 )
-"""States of a project from which its supervisors look back."""
+"""Project states in which supervisors write their final report."""
 VISIT_DAYS = 14
-"""While work goes on somebody looks at least so often; late nobody is, but their phone says it."""
+"""The recommended maximum days between site visits. It is not enforced."""
 
 TIER_NAMES = {
     "resident": N_("报名居民"),
@@ -47,7 +47,7 @@ TIER_NAMES = {
     "neighbour": N_("相邻社区议事会成员"),
 }
 NOT_FREE = frozenset("contractor officer district finance worker moderator auditor admin".split())
-"""Whoever holds one of these handles or audits the project: they do not supervise it too."""
+"""Roles that run or audit projects and are therefore barred from supervising."""
 
 SEVERITIES = {
     "note": N_("提醒注意"),
@@ -56,7 +56,7 @@ SEVERITIES = {
     "question": N_("书面提问"),
 }
 DEFECTS = ("defect", "serious")
-"""Severities that count against a firm."""
+"""Severities that count against a contractor."""
 RAISED_AS = {"supervisor": N_("居民监督员"), "auditor": N_("审计员"), "affairs": N_("居务监督委员会")}
 CHECKS = {
     "as_resolved": N_("做的和立项的文本一致"),
@@ -66,17 +66,17 @@ CHECKS = {
     "tidy": N_("工地整洁，垃圾当天清走"),
     "board": N_("公示栏贴着这个项目的公示"),
 }
-"""What a supervisor looks at; each answered yes, no, or not seen."""
+"""The site visit checklist. Each item is answered yes, no or not seen."""
 FOUND = {"yes": N_("符合"), "no": N_("不符合"), "unseen": N_("没看到")}
 HOLDERS = {
     "raised": N_("社区工作者、承接单位或街道专员"),
     "answered": N_("提出人或接替的人"),
 }
-"""Whom a finding waits for."""
+"""Labels for who must respond to a finding, by its state."""
 REVIEWERS = {"raiser": N_("提出人"), **RAISED_AS, "supervisor": N_("在任的居民监督员")}
-"""Who looks at an answer."""
+"""Labels for who reviews an answer."""
 TAKE_OVER = ("affairs", "auditor")
-"""The first of these in office does, when nobody is left in the seat or office that a finding was raised in."""
+"""The roles that take over a review, in order, when nobody is left in the role that raised the finding."""
 
 NO_CALL = Refusal(
     "no_call", N_("这个项目还没有开始征集监督员。"), N_("项目立项并预留资金后，系统会自动开始征集。"), 404
@@ -203,19 +203,24 @@ HELD_TWICE = Refusal(
 
 
 def hold_ends(answers: int) -> bool:
-    """Whether the answers given end a hold by themselves."""
+    """Return whether a finding with this many answers can no longer hold payments."""
     return answers >= HOLDING_ANSWERS
 
 
 def office_of(by: Actor, path: str) -> str:
-    """In which office somebody raises findings in a place, if in any: as auditor not where they handle things."""
+    """Return ``auditor`` (if independent) or ``affairs`` if the actor holds that role in the area, otherwise an
+    empty string.
+    """
     if independence.audits(by, path):
         return "auditor"
     return "affairs" if by.holds(frozenset({"affairs"}), path) else ""
 
 
 def raises_as(by: Actor, path: str) -> str:
-    """That office, else as supervisor; an auditor is none."""
+    """Return the role in which the actor raises findings in an area, defaulting to ``supervisor``.
+
+    Raises `Refused` for an auditor who is not independent.
+    """
     office = office_of(by, path)
     require(office or not by.holds(frozenset({"auditor"}), path), independence.NOT_INDEPENDENT)
     return office or "supervisor"

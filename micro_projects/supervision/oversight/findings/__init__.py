@@ -1,1 +1,1 @@
-"""Findings, and the holds they put on payments."""
+"""Findings, their written answers and reviews, and the payment holds based on them. Start with `actions.py`."""

@@ -1,4 +1,4 @@
-"""Findings: raised, answered in writing, looked at again, closed; and the hold on payments one may carry (X7)."""
+"""Commands that raise, answer, review and close findings, and hold payments on them (X7)."""
 
 from __future__ import annotations
 
@@ -70,7 +70,11 @@ def raise_finding(
     alt: str = "",
     payment: int | None = None,
 ) -> Finding:
-    """A supervisor (of this project), an auditor or affairs supervision raises something; an answer is due."""
+    """Create, publish and return a finding about a subject, and notify those who must answer it.
+
+    The actor must be the project's supervisor, an auditor or a supervisory committee member. `payment` is a payment
+    number.
+    """
     permit(by, "finding.raise", about.place_id, about.path)
     raised_as = _as(by, about)
     require(text.strip(), rules.SAYS_NOTHING)
@@ -120,7 +124,10 @@ def raise_finding(
 
 
 def _as(by: Actor, about: SubjectRow) -> str:
-    """In which of their roles somebody raises a finding: the nearest to the subject."""
+    """Return the role in which the actor raises a finding: ``auditor``, ``affairs`` or ``supervisor``.
+
+    Raises `Refused` if none applies.
+    """
     if (office := rules.raises_as(by, about.path)) != "supervisor":
         return office
     require(about.kind == "project", rules.NOT_SERVING)
@@ -137,7 +144,10 @@ def answer(
     photo: Prepared | None = None,
     alt: str = "",
 ) -> None:
-    """The written answer, by whoever handles the subject; never by who raised it."""
+    """Record and publish a written answer to a finding and notify its reviewers.
+
+    Raises `Refused` if the actor raised it or is not responsible for its subject.
+    """
     permit(by, "finding.answer", finding.place_id, finding.path)
     require(by.id != finding.raised_by, rules.OWN_FINDING)
     require(_handles(by, finding), rules.NOT_YOUR_PROJECT)
@@ -172,7 +182,9 @@ def answer(
 
 
 def _give_way(finding: Finding, now: datetime) -> None:
-    """An answer is not left to supervisors who came to have an interest: the next in the lot take their seats."""
+    """Replace those supervisors of the finding's project who now have a conflict of interest, so that they do not
+    review it.
+    """
     serving = queries.serving(finding.about_id)
     aside = sorted(serving and serving & list_recused_people(finding.about_id))
     if aside and db.session.get_one(Project, finding.about_id).state not in PROJECT.finals:
@@ -180,26 +192,30 @@ def _give_way(finding: Finding, now: datetime) -> None:
 
 
 def _taken_over(finding: Finding, now: datetime) -> dict[str, Sentence]:
-    """Who looks at its answer, for a sentence; nothing while that is who raised it."""
+    """Return the ``holder`` message parameter naming who took over the review; empty if the person who raised it
+    still reviews.
+    """
     whose = review_queries.turn(finding, now)
     return {} if whose == "raiser" else {"holder": build_message(rules.REVIEWERS[whose])}
 
 
 def _handles(by: Actor, finding: Finding) -> bool:
-    """A firm answers for its own contract only; the offices of the place for everything there."""
+    """Return whether the actor is responsible for a finding's subject: staff of its area, or the project's
+    contractor.
+    """
     if by.holds(frozenset({"worker", "officer", "moderator", "finance", "district"}), finding.path):
         return True
     return finding.about_kind == "project" and finding_queries.contracts_for(by.id, finding.about_id)
 
 
 def close(by: Actor, finding: Finding, text: str, now: datetime) -> None:
-    """Whoever raised it, or took over, is content with the answer."""
+    """Accept the answer to a finding, close it and lift any payment hold."""
     _review(by, finding, "close", text, now)
     _disclose(finding, "finding.closed", build_message(CLOSED, finding=finding.code), now, text)
 
 
 def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
-    """Or is not: another answer is due."""
+    """Reject the answer to a finding with a reason and set a deadline for a new one."""
     require(text.strip(), rules.SAYS_NOTHING)
     _review(by, finding, "send_back", text, now)
     due = finding.due_at = places.due_after(now, rules.ANSWER_DAYS[finding.severity])
@@ -210,13 +226,17 @@ def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
 
 
 def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
-    """Raised by mistake: taken back before any answer, with the reason."""
+    """Withdraw an unanswered finding that the actor raised, publishing the reason."""
     require(text.strip(), rules.SAYS_NOTHING)
     _review(by, finding, "drop", text, now)
     _disclose(finding, "finding.dropped", build_message(DROPPED, finding=finding.code), now, text)
 
 
 def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> None:
+    """Check and record the review transition `act` (close, send_back or drop).
+
+    Closing or dropping sends notifications and lifts the hold.
+    """
     permit(by, "finding.review", finding.place_id, finding.path)
     require(by.id not in review_queries.aside(finding), rules.INTERESTED)
     require(may_review(by, finding, now) and (act != "drop" or by.id == finding.raised_by), rules.NOT_RAISER)
@@ -236,21 +256,24 @@ def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> 
 
 
 def may_review(by: Actor | None, finding: Finding, now: datetime) -> bool:
-    """Whether somebody may look at the answer: for showing the form."""
+    """Return whether the actor is a current, unrecused reviewer of the finding."""
     if by is None or not by.roles & rules.RAISED_AS.keys():
         return False
     return by.id in review_queries.reviewers(finding, now) and by.id not in review_queries.aside(finding)
 
 
 def may_answer(by: Actor | None, finding: Finding) -> bool:
-    """Whether somebody may answer: for showing the form."""
+    """Return whether the finding awaits an answer and the actor may give it."""
     if by is None or by.person_id is None or by.person_id == finding.raised_by:
         return False
     return finding.state == "raised" and _handles(by, finding)
 
 
 def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
-    """A supervisor stops the next payment until the finding is answered and settled (X7)."""
+    """Hold a project's next payment on an open finding, as its supervisor (X7).
+
+    Raises `Refused` if the finding or the supervisor has used up its holds.
+    """
     permit(by, "finding.hold", finding.place_id, finding.path)
     require(finding.about_kind == "project", rules.NOT_ON_PROJECT)
     require_serving(by, db.session.get_one(Project, finding.about_id))
@@ -269,6 +292,7 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
 
 
 def _lift(by: Actor, finding: Finding, now: datetime) -> None:
+    """Lift the finding's payment hold, if one is active, and publish that."""
     hold = finding_queries.hold_of(finding.id)
     if hold is None or hold.lifted_at is not None:
         return
@@ -279,12 +303,15 @@ def _lift(by: Actor, finding: Finding, now: datetime) -> None:
 
 
 def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
-    """The next word is late: said publicly, with whose it is. A hold whose answer nobody looked at ends."""
+    """Publish that a finding's answer or review is overdue and who is responsible.
+
+    An overdue review lifts the payment hold.
+    """
     permit(by, "finding.disclose_overdue", finding.place_id, finding.path)
     if finding.state == "answered":
         due = finding.due_at
         _give_way(finding, now)
-        if finding.due_at != due:  # it lay only with who may not look: nobody is late yet
+        if finding.due_at != due:  # recused reviewers were replaced and the deadline reset
             return
     finding.overdue_at = now
     journal.write_audit_entry(by, "finding.overdue", finding.ref, now, state=finding.state)
@@ -299,6 +326,7 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
 
 
 def _answerers(finding: Finding, now: datetime) -> set[int]:
+    """Return the ids of those who should answer a finding: area staff, the contractor and, for a payment, finance."""
     offices = ("worker", "officer") if finding.payment is None else ("worker", "officer", "finance")
     people = {h.person_id for h in holders(finding.path, now, offices)}
     if finding.about_kind == "project":
@@ -309,6 +337,7 @@ def _answerers(finding: Finding, now: datetime) -> set[int]:
 def _disclose(
     finding: Finding, kind: str, words: Sentence, now: datetime, text: str = "", **facts: str
 ) -> None:
+    """Append a public log entry about the finding's subject, attaching any `text` as a separate part."""
     disclose(
         kind,
         words,
@@ -318,6 +347,6 @@ def _disclose(
         ref=Subject(finding.about_kind, finding.about_id),
         code=finding.about_code,
         facts={"answers": finding.answers, "finding": finding.code, "state": finding.state, **facts},
-        # what people wrote is a part of its own, so that a name in it can be withheld
+        # Free text goes in a separate part so that names in it can be redacted.
         attachments={"words": ("text/plain", text.encode())} if text else None,
     )

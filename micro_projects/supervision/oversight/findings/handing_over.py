@@ -1,4 +1,4 @@
-"""An answer waits for a look: whoever is to take it is told, and where there is nobody, who can find somebody."""
+"""Handing over the review of answered findings when the reviewers change."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ from micro_projects.web.i18n.messages import build_message
 
 @contextmanager
 def of_answers(project_id: int, now: datetime) -> Iterator[None]:
-    """Around a change of seats: who comes to look is told, and has the whole time unless another had it already."""
+    """Wrap a change of supervisors and notify new reviewers of the project's answered findings.
+
+    The deadline restarts if all reviewers changed.
+    """
     waiting = [(one, review_queries.free(one, now)) for one in review_queries.answered(project_id)]
     yield
     for finding, before in waiting:
@@ -32,7 +35,7 @@ def of_answers(project_id: int, now: datetime) -> Iterator[None]:
 
 
 def ask_for_another(finding: Finding, now: datetime) -> None:
-    """Where an office is to look and nobody in it may, it is on no desk: officers and the administrator hear it."""
+    """Notify officers and administrators if a finding's review falls to a role in which nobody is eligible."""
     whose = review_queries.turn(finding, now)
     if whose in rules.TAKE_OVER and not review_queries.free(finding, now):
         told = build_message(
@@ -43,5 +46,5 @@ def ask_for_another(finding: Finding, now: datetime) -> None:
 
 
 def url(finding: Finding) -> str:
-    """Its page."""
+    """Return the path of the finding's page."""
     return f"/findings/{finding.code}"

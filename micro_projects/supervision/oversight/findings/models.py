@@ -1,4 +1,4 @@
-"""Findings, their answers and reviews, holds on payments."""
+"""Database models for findings, answers, reviews and payment holds."""
 
 from datetime import datetime
 
@@ -14,7 +14,7 @@ from micro_projects.supervision.oversight.rules import HOLDS_EACH
 
 
 class Finding(IsSubject, HasState, Base):
-    """What a supervisor, an auditor or affairs supervision raises (发现事项); it must be answered in writing."""
+    """An issue (发现事项) raised by a supervisor, auditor or supervisory committee, which needs a written answer."""
 
     __tablename__ = "finding"
     __table_args__ = (
@@ -31,37 +31,37 @@ class Finding(IsSubject, HasState, Base):
     about_code: Mapped[str]
     inspection_id: Mapped[int | None] = mapped_column(ForeignKey("inspection.id"))
     payment: Mapped[int | None]
-    """The number of the project's payment it is about: finance has to answer."""
+    """The number of the payment concerned, if any. Finance is then asked to answer too."""
     severity: Mapped[str]
     text: Mapped[str] = mapped_column()
     told: Mapped[str] = column_property(
         telling.redact_column(text, about_kind, about_id, "finding.", "words"), deferred=True
     )
-    """The text for a page: not once it is withheld from the log."""
+    """The text for display, with redaction applied."""
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
     raised_by: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
     raised_as: Mapped[str]
     raised_at: Mapped[datetime]
     answers: Mapped[int]
-    """How many written answers it has."""
+    """The number of written answers."""
     due_at: Mapped[datetime | None]
-    """Until when the next word is due: the answer, or the look at it; none once closed."""
+    """The deadline for the pending answer or review; None once closed."""
     overdue_at: Mapped[datetime | None]
-    """When that was disclosed as overdue."""
+    """When it was published as overdue."""
 
     @property
     def dropped(self) -> bool:
-        """Whether it was taken back before any answer."""
+        """Whether it was withdrawn before any answer."""
         return self.state == "closed" and not self.answers
 
     @property
     def unreviewed(self) -> bool:
-        """Whether nobody looked at its answer in time: that ends a hold, and allows none."""
+        """Whether the review of its answer is overdue, which lifts a hold and prevents a new one."""
         return self.state == "answered" and self.overdue_at is not None
 
 
 class FindingAnswer(Base):
-    """A written answer (书面答复)."""
+    """A written answer to a finding (书面答复)."""
 
     __tablename__ = "finding_answer"
 
@@ -74,7 +74,7 @@ class FindingAnswer(Base):
 
 
 class FindingReview(Base):
-    """What whoever raised it says to an answer: settled, or not yet (复查). Number 0: dropped before any answer."""
+    """The review (复查) of an answer: accepted or sent back. Number 0 records a withdrawal before any answer."""
 
     __tablename__ = "finding_review"
 
@@ -87,7 +87,7 @@ class FindingReview(Base):
 
 
 class PaymentHold(Base):
-    """A supervisor stops the project's next payment until a finding is answered (X7). Once per finding."""
+    """A supervisor's hold on a project's next payment (X7). There is at most one per finding."""
 
     __tablename__ = "payment_hold"
 
@@ -112,7 +112,7 @@ add_check_trigger(
         "OR NEW.raised_by <> OLD.raised_by OR NEW.raised_at <> OLD.raised_at OR NEW.answers < OLD.answers"
     ),
 )
-# A finding is answered by its answers, and never by who raised it.
+# The person who raised a finding cannot answer it.
 add_check_trigger(
     "finding_answer_other",
     "finding_answer",
@@ -129,7 +129,7 @@ add_check_trigger(
         "(SELECT 1 FROM finding_answer a WHERE a.finding_id = NEW.id AND a.number = OLD.answers + 1)"
     ),
 )
-# X7: a hold names an open finding about that very project, and is a serving supervisor's.
+# X7: a hold needs an open finding about the project and a serving supervisor.
 add_check_trigger(
     "payment_hold_finding",
     "payment_hold",
@@ -140,7 +140,7 @@ add_check_trigger(
         "WHERE s.project_id = NEW.project_id AND s.person_id = NEW.by_id AND s.state = 'serving')"
     ),
 )
-# One person cannot stop payments for ever: so many holds each, on one project.
+# Limit holds per person and project, so that nobody can block payments indefinitely.
 _HELD_BY = "(SELECT COUNT(*) FROM payment_hold h WHERE h.project_id = NEW.project_id AND h.by_id = NEW.by_id)"
 add_check_trigger(
     "payment_hold_enough",

@@ -1,4 +1,4 @@
-"""Reading findings, answers, holds."""
+"""Queries for findings, answers and payment holds."""
 
 from __future__ import annotations
 
@@ -26,56 +26,59 @@ Shown = tuple[Finding, str]
 
 
 def about(kind: str, code: str) -> SubjectRow:
-    """The subject a finding is about; refused (404) when there is none."""
+    """Return the subject with this kind and code. Raises `Refused` (404) if there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == kind, SubjectRow.code == code)
     return require_found(db.session.scalar(query), rules.NOTHING_THERE)
 
 
 def finding(code: str) -> Finding:
-    """The finding of that code; refused (404) when there is none."""
+    """Return the finding with this code. Raises `Refused` (404) if there is none."""
     there: Finding | None = db.session.scalar(*_finding(code))
     return require_found(there, rules.NO_FINDING)
 
 
 @built_once
 def _finding(code: str) -> Select[Finding]:
+    """Build the query for the finding with this code, loading its display text."""
     query = select(Finding).options(undefer(Finding.told)).join(SubjectRow, SubjectRow.id == Finding.id)
     return query.where(SubjectRow.kind == "finding", SubjectRow.code == code)
 
 
 def next_number(about_id: int) -> int:
-    """The how-many-eth finding about a subject the next one is."""
+    """Return the sequence number of the subject's next finding."""
     return (db.session.scalar(select(func.count()).where(Finding.about_id == about_id)) or 0) + 1
 
 
 def of_subject(about_id: int) -> Sequence[Shown]:
-    """Findings about a subject with who raised them, newest first."""
+    """Return up to 100 (finding, raiser's name) pairs about a subject, newest first."""
     return [(row[0], row[1]) for row in db.session.execute(*_of_subject(about_id))]
 
 
 @built_once
 def _of_subject(about_id: int) -> Select[Finding, str]:
+    """Build the query for a subject's newest 100 findings with their raisers' names."""
     return _named(select(Finding, Person.public_name).where(Finding.about_id == about_id).limit(100))
 
 
 def of_payment(project_id: int, number: int) -> Sequence[Shown]:
-    """Findings about one payment, newest first."""
+    """Return the (finding, raiser's name) pairs about one payment, newest first."""
     return [(row[0], row[1]) for row in db.session.execute(*_of_payment(project_id, number))]
 
 
 @built_once
 def _of_payment(project_id: int, number: int) -> Executable:
+    """Build the query for the findings about one payment, with their raisers' names."""
     query = select(Finding, Person.public_name).where(Finding.about_id == project_id)
     return _named(query.where(Finding.payment == number))
 
 
 def open_of(about_id: int) -> list[int]:
-    """Ids of findings not closed yet."""
+    """Return the ids of a subject's open findings, excluding questions."""
     return [finding.id for finding in open_rows(about_id)]
 
 
 def open_rows(about_id: int) -> Sequence[Finding]:
-    """Findings about a subject not closed yet. A question is no defect."""
+    """Return a subject's open findings, excluding questions."""
     query = select(Finding).where(
         Finding.about_id == about_id, Finding.state != "closed", Finding.severity != "question"
     )
@@ -83,7 +86,9 @@ def open_rows(about_id: int) -> Sequence[Finding]:
 
 
 def last_chances(findings: Sequence[Finding]) -> dict[int, datetime]:
-    """When the answer was sent back after which a firm's days to mend begin no more: one statement at most."""
+    """Return finding id -> when its `rules.MEND_ANEW`-th answer was rejected, after which the rectification period
+    no longer restarts.
+    """
     ids = [one.id for one in findings if one.answers >= rules.MEND_ANEW]
     query = select(FindingReview.finding_id, FindingReview.at).where(
         FindingReview.finding_id.in_(ids), FindingReview.number == rules.MEND_ANEW, ~FindingReview.settled
@@ -94,16 +99,18 @@ def last_chances(findings: Sequence[Finding]) -> dict[int, datetime]:
 def count_about(
     project_id: SQLColumnExpression[int], during: Callable[[Any], ColumnElement[bool]] | None = None
 ) -> ScalarSelect[int]:
-    """How many defects were found in the project of a row, `during` a contract: within a record's one statement."""
+    """Return a subquery counting a project's defect findings, optionally only those whose time satisfies `during`."""
     query = select(func.count()).select_from(Finding).where(Finding.about_id == project_id)
     if during is not None:
         query = query.where(during(Finding.raised_at))
-    query = query.where((Finding.state != "closed") | (Finding.answers > 0))  # not those taken back
+    query = query.where((Finding.state != "closed") | (Finding.answers > 0))  # exclude withdrawn findings
     return query.where(Finding.severity.in_(rules.DEFECTS)).scalar_subquery()
 
 
 def below(path: str, limit: int, *, after: int = 0, open_only: bool = False) -> Sequence[Shown]:
-    """Findings in a place and below it, newest first, before an id (0: from the newest)."""
+    """Return a page of (finding, raiser's name) in and below an area, newest first, with ids below `after` (0 for
+    the start).
+    """
     query = (
         select(Finding, Person.public_name)
         .join(SubjectRow, SubjectRow.id == Finding.id)
@@ -117,16 +124,18 @@ def below(path: str, limit: int, *, after: int = 0, open_only: bool = False) -> 
 
 
 def _shown(query: Select[Finding, str]) -> Sequence[Shown]:
+    """Execute a findings query and return (finding, raiser's name) pairs, newest first."""
     return [(row[0], row[1]) for row in db.session.execute(_named(query))]
 
 
 def _named(query: Select[Finding, str]) -> Select[Finding, str]:
+    """Join a findings query to the raiser, load the display text and order it newest first."""
     named = query.join(Person, Person.id == Finding.raised_by)
     return named.options(undefer(Finding.told)).order_by(Finding.id.desc())
 
 
 class Word(NamedTuple):
-    """One answer, or one look at it, with who wrote it."""
+    """An answer or review of a finding, with its author."""
 
     at: datetime
     by: str
@@ -134,11 +143,11 @@ class Word(NamedTuple):
     text: str
     file_id: int | None
     settled: bool | None
-    """None: an answer."""
+    """Whether a review accepted the answer; None for an answer."""
 
 
 def words(finding_id: int) -> list[Word]:
-    """All that was written about a finding, oldest first: two statements."""
+    """Return a finding's answers and reviews, oldest first, with redaction applied."""
     answers = db.session.execute(*_written(finding_id, model=FindingAnswer))
     reviews = db.session.execute(*_written(finding_id, model=FindingReview))
     said = [Word(a.at, name, a.by_id, text, a.file_id, None) for a, name, text in answers]
@@ -148,6 +157,7 @@ def words(finding_id: int) -> list[Word]:
 
 @built_once
 def _written(finding_id: int, *, model: Any) -> Select[Any, str, str]:
+    """Build the query for a finding's answers or reviews (`model`), with author name and redacted text."""
     told = telling.redact_column(model.text, Finding.about_kind, Finding.about_id, "finding.", "words")
     return (
         select(model, Person.public_name, told)
@@ -158,17 +168,18 @@ def _written(finding_id: int, *, model: Any) -> Select[Any, str, str]:
 
 
 def hold_of(finding_id: int) -> PaymentHold | None:
-    """The hold that names a finding."""
+    """Return the finding's payment hold, active or lifted, or None."""
     return db.session.get(PaymentHold, finding_id)
 
 
 def holds(project_id: int) -> Sequence[Finding]:
-    """The findings that hold a project's payments now."""
+    """Return the findings that currently hold a project's payments."""
     return db.session.scalars(*_holds(project_id)).all()
 
 
 @built_once
 def _holds(project_id: int) -> Select[Finding]:
+    """Build the query for the findings that currently hold a project's payments."""
     return (
         select(Finding)
         .options(undefer(Finding.told))
@@ -179,18 +190,18 @@ def _holds(project_id: int) -> Select[Finding]:
 
 
 def holds_of(person_id: int, project_id: int) -> int:
-    """How often somebody held a project's payments, ended holds included."""
+    """Return how many holds a person has placed on a project, including lifted ones."""
     query = select(func.count()).where(PaymentHold.project_id == project_id, PaymentHold.by_id == person_id)
     return db.session.scalar(query) or 0
 
 
 def overdue(now: datetime) -> Sequence[Finding]:
-    """Findings whose next word is late and not disclosed as such yet."""
+    """Return the findings whose answer or review is overdue and not yet published as such."""
     return db.session.scalars(select_overdue(now)).all()
 
 
 def select_overdue(now: Moment) -> Select[Finding]:
-    """The statement for it."""
+    """Build the query for findings whose answer or review is overdue and not yet published as such."""
     query = select(Finding).where(
         Finding.state.in_(sorted(FINDING.states - {"closed"})),
         Finding.due_at <= now,
@@ -200,7 +211,7 @@ def select_overdue(now: Moment) -> Select[Finding]:
 
 
 def contracts_for(person_id: int, project_id: int) -> bool:
-    """Whether somebody speaks for the firm whose contract for the project is in force."""
+    """Return whether the person represents the project's current contractor."""
     query = (
         select(Contract.id)
         .join(Contractor, Contractor.id == Contract.contractor_id)
@@ -214,7 +225,7 @@ def contracts_for(person_id: int, project_id: int) -> bool:
 
 
 def contractor_person(project_id: int) -> int | None:
-    """Who speaks for the firm whose contract for the project is in force."""
+    """Return the id of the current contractor's representative for a project, or None."""
     query = (
         select(Contractor.person_id)
         .join(Contract, Contract.contractor_id == Contractor.id)

@@ -1,4 +1,4 @@
-"""Who looks at the answer to a finding now: one rule for the act, the desk, the phone, letters and the log."""
+"""The single definition of who reviews a finding's answer, used by commands, task lists and notifications."""
 
 from __future__ import annotations
 
@@ -25,18 +25,19 @@ from micro_projects.web.formatting import ZONE
 
 
 def turn(finding: Finding, now: datetime) -> str:
-    """Whose turn it is to look at an answer: a key of `rules.REVIEWERS`. One statement."""
+    """Return who is responsible for reviewing a finding's answer, as a key of `rules.REVIEWERS`."""
     return str(db.session.scalars(*_turn_of(finding.id, day(now))).one())
 
 
 @built_once
 def _turn_of(finding_id: int, today: date) -> Select[str]:
+    """Build the query for the `rules.REVIEWERS` key responsible for a finding."""
     query = select(_turn(today)).select_from(Finding).join(SubjectRow, SubjectRow.id == Finding.id)
     return query.where(Finding.id == finding_id)
 
 
 def reviewers(finding: Finding, now: datetime) -> set[int]:
-    """Who that is: two statements at most."""
+    """Return the ids of the people responsible for reviewing a finding's answer, including recused ones."""
     whose = turn(finding, now)
     if whose == "raiser":
         return {finding.raised_by}
@@ -45,24 +46,30 @@ def reviewers(finding: Finding, now: datetime) -> set[int]:
 
 
 def aside(finding: Finding) -> set[int]:
-    """Who has an interest in its project, and so does not end it; what they raised in an office stays theirs."""
+    """Return the ids of people recused from reviewing a finding.
+
+    An auditor or committee member may still review their own.
+    """
     people = list_recused_people(finding.about_id) if finding.about_kind == "project" else set()
     return people if finding.raised_as == "supervisor" else people - {finding.raised_by}
 
 
 def free(finding: Finding, now: datetime) -> set[int]:
-    """Those whose turn it is and who need not stand aside."""
+    """Return the ids of a finding's current reviewers who are not recused."""
     return reviewers(finding, now) - aside(finding)
 
 
 def answered(about_id: int) -> Sequence[Finding]:
-    """The findings about a subject whose answer waits for a look."""
+    """Return a subject's findings whose answer awaits review."""
     query = select(Finding).where(Finding.about_id == about_id, Finding.state == "answered")
     return db.session.scalars(query.order_by(Finding.id)).all()
 
 
 def waits_for(person_id: int, today: date) -> ColumnElement[bool]:
-    """That an answer waits for somebody's look, in a statement about findings with their subjects."""
+    """Return the SQL condition that a finding awaits this person's review.
+
+    The query must join the finding's `SubjectRow`.
+    """
     theirs = {office: _is_in(office, today, person_id) for office in RAISED_AS}
     whose = case({"raiser": Finding.raised_by == person_id, **theirs}, value=_turn(today))
     own = and_(Finding.raised_by == person_id, Finding.raised_as != "supervisor")
@@ -71,12 +78,14 @@ def waits_for(person_id: int, today: date) -> ColumnElement[bool]:
 
 
 def day(now: datetime) -> date:
-    """By which terms run."""
+    """Return the local date of `now`, by which terms of office are judged."""
     return now.astimezone(ZONE).date()
 
 
 def _turn(today: date) -> ColumnElement[str]:
-    """The raiser while in their seat or office; then the others in it; where none is left, those who take over."""
+    """Return the SQL expression for who reviews: the raiser while in their role, else its other holders, else a
+    `TAKE_OVER` role.
+    """
     there = partial(_in, today=today)
     stays = [and_(Finding.raised_as == one, _is_in(one, today, Finding.raised_by)) for one in RAISED_AS]
     same = [(and_(Finding.raised_as == one, there(one).exists()), one) for one in RAISED_AS]
@@ -85,12 +94,15 @@ def _turn(today: date) -> ColumnElement[str]:
 
 
 def _is_in(office: str, today: date, person_id: Any) -> ColumnElement[bool]:
+    """Return the SQL condition that the person is an eligible reviewer of the outer finding in role `office`."""
     there = _in(office, today)
     return there.where(there.selected_columns[0] == person_id).exists()
 
 
 def _in(office: str, today: date) -> Select[int]:
-    """Who serves on a finding's project, or holds an office over its place; never who wrote its newest answer."""
+    """Build the query for people who hold role `office` for the outer finding, excluding the author of its latest
+    answer.
+    """
     if office == "supervisor":
         query = select(Supervisor.person_id).where(
             Supervisor.project_id == Finding.about_id, Supervisor.state == "serving"
@@ -113,7 +125,9 @@ def _in(office: str, today: date) -> Select[int]:
 
 
 def _handles(today: date) -> ColumnElement[bool]:
-    """That who has a `RoleHolding` also handles a finding's place: as `independence.independent`."""
+    """Return the SQL condition that a role holder also has an operational role in the finding's area (see
+    `independence.independent`).
+    """
     also, where = get_alias(RoleHolding, "also"), get_alias(Place, "handled")
     query = exists().where(
         also.person_id == RoleHolding.person_id,

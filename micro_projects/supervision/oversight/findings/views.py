@@ -1,4 +1,4 @@
-"""Findings: raised, answered, looked at again; what a place's oversight shows to everybody."""
+"""Views for raising, answering and reviewing findings, and an area's public oversight page."""
 
 from __future__ import annotations
 
@@ -35,12 +35,15 @@ from micro_projects.web.preview import publish
 @bp.get("/findings/new/<kind>/<code>")
 @allow("finding.raise")
 def raise_form(kind: str, code: str) -> Any:
-    """The form of a finding about a subject."""
+    """Show the form for raising a finding about a subject."""
     about = findings.about(kind, code)
     return _raise_page(about, _raise_form(about))
 
 
 def _raise_form(about: SubjectRow) -> forms.Raise:
+    """Check permission and build the new-finding form, with the severities and hold option that suit the user's
+    role.
+    """
     who = get_actor()
     permit(who, "finding.raise", about.place_id, about.path)
     office = rules.raises_as(who, about.path)
@@ -48,16 +51,18 @@ def _raise_form(about: SubjectRow) -> forms.Raise:
         return forms.Raise(severities=("note", "defect", "serious"), holds=False)
     if office == "affairs":
         return forms.Raise(severities=("question", "note", "defect", "serious"), holds=False)
-    # ticked on an older page, it is refused and not dropped
+    # Keep a submitted "hold" so that it is rejected rather than silently ignored.
     holds = about.kind == "project" and ("hold" in request.form or _has_hold_left(about.id))
     return forms.Raise(severities=("note", "defect", "serious"), holds=holds)
 
 
 def _has_hold_left(project_id: int) -> bool:
+    """Return whether the current user may place another payment hold on the project."""
     return findings.holds_of(get_actor().id, project_id) < rules.HOLDS_EACH
 
 
 def _raise_page(about: SubjectRow, form: forms.Raise, refused: Refused | None = None) -> str:
+    """Render the new-finding form with any error."""
     return render_template(
         "supervision/oversight/raise.html",
         about=about,
@@ -70,7 +75,7 @@ def _raise_page(about: SubjectRow, form: forms.Raise, refused: Refused | None = 
 @bp.post("/findings/new/<kind>/<code>")
 @allow("finding.raise")
 def raise_finding(kind: str, code: str) -> Any:
-    """Raise it, with a hold when a supervisor ticked it."""
+    """Process the new-finding form, placing a payment hold if requested, and redirect to the finding."""
     about = findings.about(kind, code)
     form = _raise_form(about)
     return handle_form(
@@ -83,6 +88,9 @@ def raise_finding(kind: str, code: str) -> Any:
 
 
 def _raise(about: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
+    """Create and return the finding from the form, linking the visit or payment in the query string and placing any
+    hold.
+    """
     visit = request.args.get("visit", "")
     seen = queries.inspection(visit) if visit else None
     made = actions.raise_finding(
@@ -104,11 +112,15 @@ def _raise(about: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
 @bp.get("/findings/<code>")
 @allow("oversight.read")
 def finding(code: str) -> Any:
-    """A finding with everything written about it."""
+    """Show a finding with its answers and reviews."""
     return _page(findings.finding(code))
 
 
 def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
+    """Render a finding's page with the forms the current user may use.
+
+    `form` and `refused` redisplay a failed submission.
+    """
     who = get_actor_or_none()
     said = findings.words(one.id)
     record_version(one.answers)
@@ -140,16 +152,18 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
 
 
 def _own(typed: Any, kind: type[Any]) -> Any:
+    """Return the submitted form if it is of class `kind`, otherwise a blank one."""
     return typed if isinstance(typed, kind) else kind(formdata=None)
 
 
 @bp.post("/findings/<code>/answer")
 @allow("finding.answer")
 def answer(code: str) -> Any:
-    """Answer in writing."""
+    """Process a written answer to a finding."""
     form = forms.Answer()
 
     def write(one: Finding, at: datetime) -> None:
+        """Record the answer, unless another was added since the form was shown."""
         require_unchanged(one.answers)
         actions.answer(
             get_actor(), one, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or ""
@@ -161,10 +175,11 @@ def answer(code: str) -> Any:
 @bp.post("/findings/<code>/review")
 @allow("finding.review")
 def review(code: str) -> Any:
-    """Say whether the answer settles it."""
+    """Process the review that accepts a finding's answer or sends it back."""
     form = forms.Review()
 
     def write(one: Finding, at: datetime) -> None:
+        """Close the finding or send it back, unless another answer was added since the form was shown."""
         require_unchanged(one.answers)
         done = actions.close if form.outcome.data == "close" else actions.send_back
         done(get_actor(), one, form.text.data or "", at)
@@ -175,7 +190,7 @@ def review(code: str) -> Any:
 @bp.post("/findings/<code>/drop")
 @allow("finding.review")
 def drop(code: str) -> Any:
-    """Take it back before any answer."""
+    """Process the withdrawal of an unanswered finding."""
     form = forms.Drop()
     return _written(code, form, lambda one, at: actions.drop(get_actor(), one, form.text.data, at))
 
@@ -183,13 +198,14 @@ def drop(code: str) -> Any:
 @bp.post("/findings/<code>/hold")
 @allow("finding.hold")
 def hold(code: str) -> Any:
-    """Hold the project's next payment."""
+    """Hold the project's next payment on this finding and redirect to it."""
     with publish() as at:
         actions.hold_payments(get_actor(), findings.finding(code), at)
     return redirect(url_for("oversight.finding", code=code), 303)
 
 
 def _written(code: str, form: Any, write: Callable[[Finding, datetime], None]) -> Any:
+    """Process a form by running `write` on the finding, previewing what it publishes, then redirect to the finding."""
     one = findings.finding(code)
     return handle_form(
         form,
@@ -203,7 +219,7 @@ def _written(code: str, form: Any, write: Callable[[Finding, datetime], None]) -
 @bp.get("/c/<place>/oversight")
 @allow("oversight.read")
 def place(place: str) -> Any:
-    """What a community's oversight found, and how often auditors looked behind a mask."""
+    """Show an area's findings and its public unmasking count."""
     where = places.place(place)
     rows = findings.below(where.path, paging.SIZE + 1, after=paging.after_id())
     return render_template(
@@ -220,6 +236,7 @@ def place(place: str) -> Any:
 
 
 def _described(kind: str, subject_id: int, code: str) -> Described:
+    """Return a subject's title and URL, falling back to its code without a link."""
     if not letter_hooks.describe_subjects.is_implemented(kind):
         return Described(code, "")
     found: Described = letter_hooks.describe_subjects(kind, [subject_id]).get(subject_id, Described(code, ""))

@@ -1,1 +1,4 @@
-"""A supervisor's tasks on the phone."""
+"""The supervisor's mobile task list and offline forms.
+
+Start with `views.py`; `answering.py` describes the protocol.
+"""

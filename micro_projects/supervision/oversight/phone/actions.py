@@ -1,4 +1,4 @@
-"""What a phone sends later is written once: the visit or inspection itself, and the key it came under."""
+"""Idempotent storage of entries that phones submit after working offline."""
 
 from __future__ import annotations
 
@@ -23,12 +23,15 @@ def once(
     write: Callable[[], tuple[int | None, ...]],
     now: datetime,
 ) -> str:
-    """`write` unless this key was here before; where to see it. `write` gives the id of what it wrote."""
+    """Run `write` unless the idempotency `key` was already used, and return the record's URL.
+
+    `write` returns the new ids as `answering.Ids`.
+    """
     permit(by, "supervision.tasks", project.place_id, project.path)
     seen = phone_queries.address_of(key, by.id)
     if seen:
         return seen
-    require(db.session.get(PhoneEntry, key) is None, rules.NOT_FROM_PHONE)  # somebody else's
+    require(db.session.get(PhoneEntry, key) is None, rules.NOT_FROM_PHONE)  # the key belongs to another user
     visit, check, *turn = write()
     entry = PhoneEntry(
         key=key,

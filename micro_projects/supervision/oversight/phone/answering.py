@@ -1,8 +1,8 @@
-"""How the application answers a phone that sends what was written without a connection.
+"""The JSON protocol for entries written offline on a phone.
 
-``{"url": …}``: kept, see it there; the same however often it is sent · ``{"read": […]}``: other sentences would be
-published than were read on the phone, so they are shown there and sent again · a problem (`web.errors`): refused,
-with why and what next; the entry stays on the phone.
+``{"url": …}`` means stored; resending gives the same response. ``{"read": […]}`` (409) means the text to be
+published differs from what the user saw, so the phone shows it and resends. Any other error (`web.errors`) leaves
+the entry on the phone.
 """
 
 from __future__ import annotations
@@ -26,11 +26,14 @@ from micro_projects.web.preview import Unseen, publish
 from micro_projects.web.transactions import may_be_written
 
 Ids = tuple[int | None, int | None] | tuple[int | None, int | None, int | None]
-"""Of the visit, the milestone's check, the turn of a matter: one of them."""
+"""The ids of a visit, a milestone check and a service request's history entry. Exactly one is set."""
 
 
 def received(project: IsSubject, form: Form, write: Callable[[datetime], Ids]) -> Any:
-    """Answer one entry. `write` does the act and gives the id of what it wrote (`Ids`)."""
+    """Process an offline submission idempotently and return the JSON response.
+
+    `write` stores it and returns the new ids.
+    """
     sent = forms.Sent()
     require(sent.validate(), rules.NOT_FROM_PHONE)
     key: str = sent.key.data
@@ -53,5 +56,5 @@ def received(project: IsSubject, form: Form, write: Callable[[datetime], Ids]) -
 
 
 def for_phone(msgid: str, **known: str) -> str:
-    """A sentence's binding text with ``{name}`` left where only the phone knows what comes."""
+    """Turn a message into a client-side template: fill in the `known` parameters and leave the rest as ``{name}``."""
     return re.sub(r"%\((\w+)\)[sd]", lambda place: known.get(place[1], f"{{{place[1]}}}"), msgid)

@@ -1,4 +1,4 @@
-"""What came from the phone of somebody on their round, once for each key made there, however often it was sent."""
+"""The database model for the idempotency keys of phone submissions."""
 
 from datetime import datetime
 
@@ -10,8 +10,7 @@ from micro_projects.extensions import Base
 
 
 class PhoneEntry(Base):
-    """One visit, one inspection of a milestone or one turn of a matter, written with or without a connection
-    (手机记录)."""
+    """A phone submission (手机记录): one visit, milestone check or service request update."""
 
     __tablename__ = "phone_entry"
     __table_args__ = (
@@ -25,7 +24,7 @@ class PhoneEntry(Base):
     )
 
     key: Mapped[str] = mapped_column(primary_key=True)
-    """32 hexadecimal digits, drawn on the phone when the form was opened."""
+    """The idempotency key: 32 hex digits generated on the phone when the form was opened."""
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     inspection_id: Mapped[int | None] = mapped_column(ForeignKey("inspection.id"), unique=True)
     check_id: Mapped[int | None] = mapped_column(ForeignKey("milestone_check.id"), unique=True)
@@ -33,11 +32,11 @@ class PhoneEntry(Base):
     written_at: Mapped[datetime]
     """When it was finished, by the phone's clock."""
     at: Mapped[datetime]
-    """When it arrived, by ours."""
+    """When it arrived, by the server's clock."""
 
 
 append_only("phone_entry")
-# Nobody's phone speaks for somebody else.
+# An entry must refer to a record by the same person.
 add_check_trigger(
     "phone_entry_own",
     "phone_entry",

@@ -1,4 +1,4 @@
-"""What came from phones already, and what a supervisor's phone lists: each one statement."""
+"""Queries for phone submissions and the supervisor's mobile task list."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from micro_projects.web import context
 
 
 def address_of(key: str, person_id: int) -> str:
-    """Where to see what came under a key of this person's phone; empty when nothing did."""
+    """Return the URL of the record that the person submitted under an idempotency key, or an empty string."""
     query = (
         select(Inspection.code, SubjectRow.code, Milestone.number, PhoneEntry.turn_id, Contract.ended_at)
         .select_from(PhoneEntry)
@@ -46,7 +46,7 @@ def address_of(key: str, person_id: int) -> str:
     if row is None:
         return ""
     visit, project, number, turn, ended = row
-    if ended is not None:  # its number is the next firm's by now
+    if ended is not None:  # the milestone number now belongs to the next contractor
         return f"/projects/{project}"
     if turn is not None:
         return str(oversight_hooks.get_service_request_url(turn))
@@ -54,7 +54,7 @@ def address_of(key: str, person_id: int) -> str:
 
 
 def newest_check(milestone_id: int, person_id: int) -> int:
-    """The inspection that somebody just made of a milestone."""
+    """Return the id of the person's newest check of a milestone."""
     query = select(func.max(MilestoneCheck.id)).where(
         MilestoneCheck.milestone_id == milestone_id, MilestoneCheck.by_id == person_id
     )
@@ -62,13 +62,13 @@ def newest_check(milestone_id: int, person_id: int) -> int:
 
 
 def of_visit(inspection_id: int) -> PhoneEntry | None:
-    """The phone's side of a visit; none when it was written on the ordinary page."""
+    """Return the phone submission of a visit, or None if it was entered on the ordinary page."""
     return db.session.scalar(select(PhoneEntry).where(PhoneEntry.inspection_id == inspection_id))
 
 
 @unpacks_until("seen_on")
 class Own(NamedTuple):
-    """A project somebody supervises, or did without having written their report."""
+    """A project that the user supervises or still owes a report on."""
 
     code: str
     title: str
@@ -76,17 +76,18 @@ class Own(NamedTuple):
     project_state: str
     seat: Supervisor
     seen_on: date | None
-    """When any supervisor last went and looked."""
+    """The date of the last visit by any supervisor."""
     stands_aside: bool = False
 
 
 def own(person_id: int) -> Sequence[Own]:
-    """Every project that still wants something from this supervisor."""
+    """Return up to 50 projects that the person is actively supervising or owes a report on."""
     return [Own(*row) for row in db.session.execute(*_select_own(person_id))]
 
 
 @built_once
 def _select_own(person_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for a supervisor's active projects and outstanding reports, with the columns of `Own`."""
     seen = (
         select(func.max(Inspection.visited_on))
         .where(Inspection.project_id == Supervisor.project_id)
@@ -112,19 +113,21 @@ def _select_own(person_id: int) -> Select[*tuple[Any, ...]]:
 
 
 class Turn(NamedTuple):
-    """Something a project waits for from its supervisors."""
+    """A project's pending task for its supervisors."""
 
     project_id: int
     what: str
     title: str
     due_at: datetime | None
     number: int | None
-    """The milestone's."""
+    """The milestone's number, for an inspection."""
     evidence: str | None
 
 
 def turns(project_ids: Sequence[int], person_id: int = 0) -> Sequence[Turn]:
-    """What these projects wait for from their supervisors, most urgent first; nothing where somebody stands aside."""
+    """Return these projects' pending supervisor tasks, earliest due first, except where the person has a conflict
+    of interest.
+    """
     query = (
         select(Wait.project_id, Wait.what, Wait.title, Wait.due_at, Milestone.number, Milestone.evidence)
         .join(Project, Project.id == Wait.project_id)
@@ -137,11 +140,12 @@ def turns(project_ids: Sequence[int], person_id: int = 0) -> Sequence[Turn]:
 
 
 def answered(person_id: int) -> Sequence[Finding]:
-    """Findings whose answer waits for their second look."""
+    """Return up to 50 findings whose answer awaits the person's review."""
     return db.session.scalars(*_answered(person_id, review_queries.day(context.now()))).all()
 
 
 @built_once
 def _answered(person_id: int, today: date) -> Select[Finding]:
+    """Build the query for findings whose answer awaits the person's review."""
     query = select(Finding).options(undefer(Finding.told)).join(SubjectRow, SubjectRow.id == Finding.id)
     return query.where(review_queries.waits_for(person_id, today)).order_by(Finding.due_at).limit(50)

@@ -1,4 +1,4 @@
-"""What a supervisor does today, over all their projects, most urgent first."""
+"""The supervisor's mobile task list across all their projects."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from micro_projects.supervision.oversight.phone.queries import Own, Turn
 from micro_projects.web.formatting import ZONE
 
 SHORT = 30
-"""Characters of a finding's words that a line has room for."""
+"""The maximum characters of a finding's text in a task."""
 
 
 def today(person_id: int, projects: Sequence[Own]) -> list[Task]:
-    """All of it: two statements."""
+    """Return a supervisor's inspections, reviews, visits and reports to do, most urgent first."""
     serving = {one.seat.project_id: one for one in projects if one.seat.state == "serving"}
     found = [*_turns(person_id, serving), *_reviews(person_id)]
     found += [
@@ -31,18 +31,20 @@ def today(person_id: int, projects: Sequence[Own]) -> list[Task]:
 
 
 def in_order(found: Sequence[Task]) -> list[Task]:
-    """What must be done first, by its date; what has none last."""
+    """Sort tasks: deadlines first, then recommended dates, each by date, then undated ones."""
     dated = [(not task.must, task.due_at, n) for n, task in enumerate(found) if task.due_at is not None]
     return [found[n] for _soft, _due, n in sorted(dated)] + [task for task in found if task.due_at is None]
 
 
 def _turns(person_id: int, serving: Mapping[int, Own]) -> list[Task]:
+    """Return the pending inspection and acceptance tasks of the projects the person serves on."""
     if not serving:
         return []
     return [_turn(serving[turn.project_id], turn) for turn in phone_queries.turns(list(serving), person_id)]
 
 
 def _turn(about: Own, turn: Turn) -> Task:
+    """Build the task to inspect a milestone or to co-sign a project's acceptance."""
     what = _(WAITS[turn.what]) % {"title": turn.title}
     if turn.number is None:
         return Task(
@@ -68,6 +70,7 @@ def _turn(about: Own, turn: Turn) -> Task:
 
 
 def _visit(about: Own) -> Task:
+    """Build the routine site-visit task, recommended within `rules.VISIT_DAYS` of the last visit."""
     last = about.seen_on or about.seat.state_since.astimezone(ZONE).date()
     return Task(
         _("到现场看看"),
@@ -82,6 +85,7 @@ def _visit(about: Own) -> Task:
 
 
 def _reviews(person_id: int) -> list[Task]:
+    """Return a task for each finding whose answer the person must review."""
     return [
         Task(
             _("复查：%(text)s", text=one.told if len(one.told) <= SHORT else f"{one.told[:SHORT]}…"),
@@ -98,6 +102,7 @@ def _reviews(person_id: int) -> list[Task]:
 
 
 def _report(about: Own) -> Task:
+    """Build the task to write the final supervision report."""
     return Task(
         _("写三句话的监督小结"),
         url_for("oversight.report_form", code=about.code),

@@ -1,4 +1,4 @@
-"""A supervisor's tasks on the phone, and the two forms that can be filled in there without a connection."""
+"""Views for the supervisor's mobile task list and its offline visit and milestone forms."""
 
 from __future__ import annotations
 
@@ -41,13 +41,16 @@ SCRIPTS = (
     "tasks",
     "worker",
 )
-"""Files of ``static/js/supervise``: asked for again each time, since they fetch each other by plain names."""
+"""The files in ``static/js/supervise``.
+
+They import each other by unversioned names, so browsers must revalidate them.
+"""
 
 
 @bp.get("/supervise")
 @allow("supervision.tasks")
 def tasks_page() -> Any:
-    """What to do today, over all projects somebody supervises."""
+    """Show the current user's field tasks, from supervision and other packages."""
     own, at = phone_queries.own(get_actor().id), now()
     others = [one for told in oversight_hooks.collect_phone_tasks.emit(get_actor(), at) for one in told]
     every = tasks.in_order([*tasks.today(get_actor().id, own), *others])
@@ -57,14 +60,16 @@ def tasks_page() -> Any:
 
 
 def phone() -> dict[str, Any]:
-    """What the frame of these pages needs: whose phone it is, as a token that says nothing else."""
+    """Return the offline pages' template context: an opaque token for the current user, and the script names."""
     return {"owner": vault().index("phone", str(get_actor().id)).hex()[:16], "scripts": SCRIPTS}
 
 
 @bp.get("/supervise/session")
 @allow("supervision.tasks")
 def session() -> Any:
-    """Who is signed in, the token that a form needs, and the time: the phone asks before it sends."""
+    """Return JSON with the user's token, a CSRF token and the server time, which the phone fetches before
+    submitting.
+    """
     answer = jsonify(owner=phone()["owner"], token=generate_csrf(), now=now().isoformat())
     answer.headers["Cache-Control"] = "no-store"
     return answer
@@ -73,7 +78,7 @@ def session() -> Any:
 @bp.get("/supervise/<name>.js")
 @allow("oversight.read")
 def script(name: str) -> Any:
-    """The phone's own scripts, the worker among them."""
+    """Send one of the offline scripts, including the service worker."""
     require(name in SCRIPTS, NOT_FOUND)
     answer = send_from_directory(f"{current_app.static_folder}/js/supervise", f"{name}.js", max_age=0)
     answer.headers["Cache-Control"] = "no-cache"
@@ -84,7 +89,7 @@ def script(name: str) -> Any:
 @bp.get("/supervise/<code>/visit")
 @allow("inspection.record")
 def phone_visit(code: str) -> Any:
-    """The check-list of a visit."""
+    """Show the offline-capable site visit form to a serving supervisor."""
     about = projects.project(code)
     inspection_actions.require_serving(get_actor(), about)
     form = forms.Visit(visited_on=now().astimezone(ZONE).date())
@@ -102,10 +107,11 @@ def phone_visit(code: str) -> Any:
 @bp.post("/supervise/<code>/visit")
 @allow("supervision.tasks")
 def send_visit(code: str) -> Any:
-    """A visit from the phone, whenever it was written."""
+    """Store a site visit submitted from a phone, idempotently, and respond with JSON."""
     about, form = projects.project(code), forms.Visit()
 
     def write(at: datetime) -> Ids:
+        """Record the submitted visit and return its id."""
         said = (form.visited_on.data, form.found(), form.text.data or "", form.photos())
         return inspection_actions.record(get_actor(), about, *said, at).id, None
 
@@ -115,7 +121,7 @@ def send_visit(code: str) -> Any:
 @bp.get("/supervise/<code>/milestones/<int:number>")
 @allow("inspection.record")
 def phone_check(code: str, number: int) -> Any:
-    """The form of a milestone's inspection, with what was shown for it."""
+    """Show the offline-capable milestone inspection form with the contractor's evidence."""
     about = projects.project(code)
     inspection_actions.require_serving(get_actor(), about)
     one = projects.milestone(about.id, number)
@@ -134,11 +140,12 @@ def phone_check(code: str, number: int) -> Any:
 @bp.post("/supervise/<code>/milestones/<int:number>")
 @allow("supervision.tasks")
 def send_check(code: str, number: int) -> Any:
-    """An inspection from the phone."""
+    """Store a milestone inspection submitted from a phone, idempotently, and respond with JSON."""
     about, form = projects.project(code), Inspect()
     one = projects.milestone(about.id, number)
 
     def write(at: datetime) -> Ids:
+        """Record the inspection, unless the evidence has changed since the form was shown, and return its id."""
         require_unchanged(evidence_queries.handed_in(one.id))
         photo = attach_project_file(about, form.photo.prepared, form.alt.data or "", at)
         said = (form.passed.data == "yes", form.text.data or "", at, photo)

@@ -1,4 +1,4 @@
-"""X2: the public lot draws supervisors, its rules seat them, the next in order replaces who leaves."""
+"""Commands that draw, seat and replace a project's supervisors (X2)."""
 
 from __future__ import annotations
 
@@ -48,7 +48,10 @@ REPLACED = N_(
 def prepare_lot(
     by: Actor, project: Project, number_source: str, number_due_at: datetime, now: datetime
 ) -> Lot:
-    """Freeze who takes part, name the public number; the lot's own page draws once two people entered it."""
+    """Freeze and publish the candidates for a supervisor draw, and return the draw.
+
+    It runs once two people enter the public number named by `number_source`.
+    """
     permit(by, "supervision.prepare_lot", project.place_id, project.path)
     call = queries.supervision(project.id)
     require(project.state not in PROJECT.finals, NOT_RUNNING)
@@ -73,11 +76,14 @@ def prepare_lot(
 
 
 def nobody_stands(project: Project, load: int, now: datetime) -> bool:
-    """Whether a lot would be refused for want of anybody to draw."""
+    """Return whether the project has no eligible candidate for a supervisor draw."""
     return not _population(project, {seat.person_id for seat in queries.seats(project.id)}, load, now)
 
 
 def _population(project: Project, taken: set[int], load: int, now: datetime) -> dict[int, str]:
+    """Return person id -> tier for a draw's eligible candidates, excluding `taken` and those who supervise `load`
+    projects.
+    """
     by_tier = {
         "resident": queries.consenting(project.id),
         "council": queries.council(project.path, now),
@@ -92,6 +98,7 @@ def _population(project: Project, taken: set[int], load: int, now: datetime) -> 
 def _disclose_population(
     project: Project, lot: Lot, candidates: Mapping[int, Candidate], grid: str, now: datetime
 ) -> None:
+    """Publish a draw's candidates by anonymous code, and notify each of their own code."""
     tiers = [one.tier for one in candidates.values()]
     sentence = build_message(
         POPULATION,
@@ -100,7 +107,7 @@ def _disclose_population(
         council=tiers.count("council"),
         neighbours=tiers.count("neighbour"),
     )
-    # by codes drawn for this lot alone: who they are is told to nobody but themselves
+    # Codes are unique to this draw and known only to their owners.
     by_code = {place.code: candidates[place.member_id] for place in notices.lot_places(lot.id)}
     facts = {
         "grid": grid or None,
@@ -120,7 +127,10 @@ def _disclose_population(
 
 
 def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
-    """The lot was drawn: its rules seat the first, the others stand by. Who has an interest by now is passed over."""
+    """Rank the `members` of a completed draw, seat the first as supervisors and keep the rest as reserves.
+
+    Those with a conflict of interest are skipped.
+    """
     project = db.session.get_one(Project, lot.subject_id)
     if project.state in PROJECT.finals:
         return
@@ -139,20 +149,25 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
 
 
 def leave(by: Actor, project: Project, now: datetime) -> None:
-    """A supervisor resigns; the next in order is seated."""
+    """Resign the actor from supervising the project and seat the next reserve."""
     permit(by, "supervision.leave", project.place_id, project.path)
     _replace(by, project, [queries.seat_of(project.id, by.id)], "resigned", now)
 
 
 def replace(by: Actor, project_id: int, person_ids: Sequence[int], reason: str, now: datetime) -> None:
-    """Others take over from supervisors who kept silent (X8) or came to have an interest: a consequence, no act."""
+    """Replace these supervisors with reserves, for `reason` such as a missed deadline (X8).
+
+    It does not check permission.
+    """
     project = db.session.get_one(Project, project_id)
     seats = [queries.seat_of(project_id, person) for person in person_ids]
     _replace(by, project, seats, reason, now)
 
 
 def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) -> None:
-    """Who must stand aside gives way; then who was in office `since` the wait began, if somebody can take over."""
+    """Replace recused supervisors, then those who have served since the missed task began (`since`), as far as
+    eligible reserves allow.
+    """
     if aside := sorted(queries.serving(project.id) & list_recused_people(project.id)):
         replace(by, project.id, aside, "conflict", now)
     seats = queries.seats(project.id)
@@ -167,22 +182,23 @@ def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) 
 
 
 def discharge(by: Actor, seat: Supervisor, now: datetime) -> None:
-    """The project is final: its supervisors' term ends."""
+    """End a supervisor's term because the project is final."""
     project = db.session.get_one(Project, seat.project_id)
     permit(by, "supervision.discharge", project.place_id, project.path)
-    last = queries.serving(project.id) == {seat.person_id}  # the others are about to go too
+    last = queries.serving(project.id) == {seat.person_id}  # hand over only when the last one leaves
     with handing_over.of_answers(project.id, now) if last else nullcontext():
         _end(by, seat, "finished", now)
 
 
 def give_way(by: Actor, seat: Supervisor, now: datetime) -> None:
-    """A supervisor has taken an office over the project, or their term was ended: the next takes over."""
+    """Replace a supervisor who has taken an incompatible role or whose role was ended."""
     project = db.session.get_one(Project, seat.project_id)
     permit(by, "supervision.discharge", project.place_id, project.path)
     _replace(by, project, [seat], "office", now)
 
 
 def _replace(by: Actor, project: Project, seats: Sequence[Supervisor], reason: str, now: datetime) -> None:
+    """End these seats for `reason`, fill them from the reserve, hand over pending reviews and publish the change."""
     with handing_over.of_answers(project.id, now):
         for seat in seats:
             _end(by, seat, reason, now)
@@ -191,7 +207,10 @@ def _replace(by: Actor, project: Project, seats: Sequence[Supervisor], reason: s
 
 
 def _fill(by: Actor, project: Project, now: datetime) -> int:
-    """Seat those standing by while a seat is free, as the rules say; how many. For one left free a lot is due."""
+    """Seat eligible reserves in the free seats and return how many.
+
+    If a seat stays free, set the deadline for another draw.
+    """
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
     reserve = [who for who, seat in seats.items() if _waits(seat)]
     kept_out = _kept_out(project, now) | tied_to_winner(project.id, reserve, now)
@@ -215,15 +234,19 @@ def _fill(by: Actor, project: Project, now: datetime) -> int:
 
 
 def _kept_out(project: Project, now: datetime) -> set[int]:
-    """Who has an interest in a project or lives with its author, or handles or audits it."""
+    """Return the ids of people barred from supervising the project by a conflict of interest, an author's household
+    or their role.
+    """
     return related(project) | queries.busy(project.path, now)
 
 
 def _waits(seat: Supervisor | None) -> bool:
+    """Return whether the seat exists and is in the reserve."""
     return seat is not None and seat.state == "reserve"
 
 
 def _seat(by: Actor, project: Project, seat: Supervisor, now: datetime) -> None:
+    """Make a reserve a serving supervisor: grant the role and notify them."""
     holding = add_role_holding(by, project.place_id, seat.person_id, "supervisor", _today(now), None, now)
     db.session.flush()
     seat.holding_id = holding.id
@@ -235,6 +258,7 @@ def _seat(by: Actor, project: Project, seat: Supervisor, now: datetime) -> None:
 
 
 def _end(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:
+    """End a serving or reserve seat for `reason`, and end the supervisor role if it was granted."""
     seat.left_for = reason
     act = "excuse" if seat.state == "reserve" else "leave"
     apply_transition(seat, SEAT, act, by=by, at=now, project=seat.project_id, reason=reason)
@@ -247,7 +271,9 @@ def _end(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:
 
 
 def _disclose_seats(project: Project, text: str, now: datetime, **facts: str | int) -> None:
-    """How many serve and stand by; and by code what anybody needs to seat them again."""
+    """Publish the numbers serving and in reserve with message `text`, plus the anonymous codes needed to verify the
+    seating.
+    """
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
     known = seat_queries.drawn(project.id)
     states = [seat.state for seat in seats.values()]
@@ -264,19 +290,24 @@ def _disclose_seats(project: Project, text: str, now: datetime, **facts: str | i
 
 
 def _codes(known: Mapping[int, Drawn], people: set[int]) -> list[str]:
+    """Return the sorted public draw codes of these people."""
     return sorted(known[who].code for who in people)
 
 
 def _left(seat: Supervisor) -> bool:
+    """Return whether the seat's holder served and has left."""
     return seat.state == "ended" and seat.holding_id is not None
 
 
 def _cannot(seat: Supervisor | None, full: bool) -> bool:
-    """Drawn, never seated, and not to be seated now: an interest, gone, or as many projects as one may have."""
+    """Return whether a drawn person was passed over: excluded, dropped from the reserve, or a reserve at their
+    project limit (`full`).
+    """
     if seat is None:
         return True
     return (seat.state == "ended" and seat.holding_id is None) or (seat.state == "reserve" and full)
 
 
 def _today(now: datetime) -> date:
+    """Return the local date of `now`."""
     return now.astimezone(ZONE).date()

@@ -1,4 +1,4 @@
-"""Who was drawn for a project and how they stand, where they live, how much they supervise already."""
+"""Queries for seating supervisors: draw results, residence and workload."""
 
 from __future__ import annotations
 
@@ -24,22 +24,22 @@ from micro_projects.web.formatting import ZONE
 
 
 class Home(NamedTuple):
-    """Where somebody lives, as far as seats ask for it."""
+    """The residence facts used for seating: whether in the project's grid, and a household token."""
 
     near: bool
     household: str
 
 
 def grid_of(project: Project) -> str:
-    """The code of the grid a project lies in; empty when its proposal is not on the map."""
+    """Return the code of the project's grid; empty if its proposal is not on the map."""
     point = point_queries.newest(project.proposal_id)
     return point.grid if point else ""
 
 
 def homes(project: Project, grid: str, people: Collection[int]) -> Mapping[int, Home]:
-    """Each one's: in the project's grid or not, and a token that only people of one household share.
+    """Return, by person id, whether each lives in `grid` and their household token.
 
-    The token is a hash under the vault's key, kept throughout the project and of no use anywhere else.
+    The token is a keyed hash that is stable within the project and meaningless elsewhere.
     """
     query = (
         select(RollEntry.person_id, Place.code, RollEntry.place_id, RollEntry.household)
@@ -59,15 +59,15 @@ def homes(project: Project, grid: str, people: Collection[int]) -> Mapping[int, 
 
 
 class Drawn(NamedTuple):
-    """One of a drawn lot, with the code that stands for them in public."""
+    """A drawn candidate with their public code."""
 
     code: str
     standing: Standing
-    """`who`: the person's id."""
+    """Its `who` is the person's id."""
 
 
 def drawn(project_id: int) -> dict[int, Drawn]:
-    """Everybody ever drawn for a project, by person, in the order drawn: one statement."""
+    """Return everyone drawn for a project, by person id, in draw order."""
     return {
         one.person_id: Drawn(code, Standing(one.person_id, one.tier, one.near, one.household))
         for code, one in db.session.execute(*_drawn(project_id))
@@ -76,6 +76,7 @@ def drawn(project_id: int) -> dict[int, Drawn]:
 
 @built_once
 def _drawn(project_id: int) -> Select[str, Candidate]:
+    """Build the query for (public code, candidate) in a project's completed supervisor draws."""
     return (
         select(LotPlace.code, Candidate)
         .join(Lot, Lot.id == LotPlace.lot_id)
@@ -86,7 +87,9 @@ def _drawn(project_id: int) -> Select[str, Candidate]:
 
 
 def gone(project_id: int, now: datetime) -> set[int]:
-    """Who stands by and has died or moved away since their lot was prepared, or left the council they were drawn of."""
+    """Return the ids of reserves who left the roll since their draw was prepared, or left the council from which
+    they were drawn.
+    """
     again = get_alias(RollEntry, "again")
     is_back = select(again.id).where(
         again.person_id == RollEntry.person_id,
@@ -95,7 +98,7 @@ def gone(project_id: int, now: datetime) -> set[int]:
     )
     left_roll = select(RollEntry.id).where(
         RollEntry.person_id == Supervisor.person_id,
-        RollEntry.added_at <= Lot.prepared_at,  # an import writes ahead what may never be in force
+        RollEntry.added_at <= Lot.prepared_at,  # an import may stage entries that never take effect
         RollEntry.removed_at >= Lot.prepared_at,
         ~is_back.exists(),
     )
@@ -114,12 +117,13 @@ def gone(project_id: int, now: datetime) -> set[int]:
 
 
 def full(people: Collection[int], most: int) -> set[int]:
-    """Who of `people` supervises `most` open projects already, wherever they are."""
+    """Return those of `people` who already supervise at least `most` open projects."""
     return set(db.session.scalars(*_full(list(people), most)))
 
 
 @built_once
 def _full(people: Sequence[int], most: int) -> Select[int]:
+    """Build the query for those of `people` who supervise at least `most` open projects."""
     return (
         select(Supervisor.person_id)
         .join(Project, Project.id == Supervisor.project_id)

@@ -1,4 +1,7 @@
-"""Who is seated of those a lot put in order (X2): pure. The verifier seats them again with it, from codes alone."""
+"""Pure rules for seating supervisors from a draw's order (X2).
+
+The independent verifier reruns them on public codes.
+"""
 
 from __future__ import annotations
 
@@ -6,22 +9,25 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
 TIERS = ("resident", "council", "neighbour")
-"""Who comes first: residents who put themselves forward, then council members, then those of the next community."""
+"""Tiers in priority order: volunteers, the community's council members, then neighbouring councils' members."""
 
 
 class Standing(NamedTuple):
-    """Somebody in a lot. `who`: a code for whoever draws again, a person's id in the application."""
+    """A candidate in a draw. `who` is a person id in the application and a public code in the verifier."""
 
     who: str | int
     tier: str
     near: bool
-    """Lives in the grid where the project lies."""
+    """Whether they live in the project's grid."""
     household: str
-    """The same for people of one household, and telling nothing else."""
+    """An opaque token shared by members of one household."""
 
 
 def population(by_tier: Mapping[str, Sequence[int]], taken: set[int], size: int) -> dict[int, str]:
-    """Who takes part in the lot and in which tier: a tier joins whole while those before it are fewer than `size`."""
+    """Return person id -> tier for a draw, adding entire tiers until there are at least `size` people.
+
+    Those in `taken` are skipped.
+    """
     drawn: dict[int, str] = {}
     for tier in TIERS:
         if len(drawn) >= size:
@@ -33,16 +39,16 @@ def population(by_tier: Mapping[str, Sequence[int]], taken: set[int], size: int)
 
 
 def ranked(order: Sequence[int], tier_of: Mapping[int, str]) -> list[int]:
-    """The lot's order, tier after tier."""
-    return sorted(order, key=lambda person: TIERS.index(tier_of[person]))  # stable: as drawn within a tier
+    """Return the draw order sorted by tier."""
+    # stable sort keeps the draw order within a tier
+    return sorted(order, key=lambda person: TIERS.index(tier_of[person]))
 
 
 def seated(waiting: Sequence[Standing], serving: Sequence[Standing], free: int) -> list[Standing]:
-    """Who of `waiting`, in the lot's order, takes the `free` seats beside those `serving`.
+    """Choose who of `waiting` (in draw order) fills the `free` seats beside those `serving`.
 
-    A tier is seated whole before the next one. Where it has more people than there are seats, the first in order are
-    seated; the last of them gives way to the next who lives in the project's grid when nobody does, then to the next
-    of another household when all are one. The grid goes first where only one of the two can be.
+    Each tier is exhausted before the next. Within a tier the first are seated, swapping the last if needed to
+    include someone from the project's grid and then a second household. The grid takes priority.
     """
     taken: list[Standing] = []
     for tier in TIERS:
@@ -53,6 +59,10 @@ def seated(waiting: Sequence[Standing], serving: Sequence[Standing], free: int) 
 
 
 def _mixed(here: Sequence[Standing], beside: Sequence[Standing], free: int) -> list[Standing]:
+    """Choose the first `free` of one tier, swapping to include a resident of the grid and a second household.
+
+    `beside` are already seated.
+    """
     chosen, others = list(here[:free]), here[free:]
     for better in (_near, _apart):
         if not better([*beside, *chosen]):
@@ -67,7 +77,9 @@ def _changed(
     beside: Sequence[Standing],
     better: Callable[[Sequence[Standing]], bool],
 ) -> list[Standing]:
-    """With the next of `others` who mends it in the seat of the last who can be spared; unchanged if nobody does."""
+    """Return `chosen` with its last possible member swapped for the first of `others` who satisfies `better`,
+    without losing the grid resident. Unchanged if there is none.
+    """
     had = _near([*beside, *chosen])
     for one in (one for one in others if better([*beside, *chosen, one])):
         for spared in reversed(chosen):
@@ -79,8 +91,10 @@ def _changed(
 
 
 def _near(group: Sequence[Standing]) -> bool:
+    """Return whether anyone in the group lives in the project's grid."""
     return any(one.near for one in group)
 
 
 def _apart(group: Sequence[Standing]) -> bool:
+    """Return whether the group spans more than one household."""
     return len({one.household for one in group}) > 1

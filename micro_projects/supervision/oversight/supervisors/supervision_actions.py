@@ -1,4 +1,4 @@
-"""X2: a funded project calls for supervisors; residents put themselves forward."""
+"""Commands for a project's call for supervisors and residents' applications (X2)."""
 
 from __future__ import annotations
 
@@ -30,7 +30,9 @@ NOBODY = N_("项目%(code)s“%(title)s”的监督员抽签到%(due)s还不能�
 
 
 def open_call(project: Project, by: Actor, now: datetime) -> None:
-    """A funded project looks for supervisors; those who carried the proposal follow the project from now on."""
+    """Open and publish a funded project's call for supervisors, and subscribe its proposal's backers to the
+    project.
+    """
     calendar = places.calendar()
     until = add_working_days(now, rules.CONSENT_DAYS, calendar)
     db.session.add(
@@ -50,7 +52,10 @@ def open_call(project: Project, by: Actor, now: datetime) -> None:
 
 
 def consent(by: Actor, project: Project, now: datetime) -> None:
-    """A resident puts themselves forward, declaring that nothing ties them to the project."""
+    """Register the actor as a volunteer supervisor.
+
+    Raises `Refused` if the call is over, they have already applied or they are ineligible.
+    """
     permit(by, "supervision.consent", project.place_id, project.path)
     call = queries.supervision(project.id)
     require(now < call.consent_until, rules.CALL_OVER)
@@ -67,7 +72,10 @@ def consent(by: Actor, project: Project, now: datetime) -> None:
 
 
 def withdraw(by: Actor, project: Project, now: datetime) -> None:
-    """And changes their mind, until the call is over."""
+    """Withdraw the actor's application to supervise.
+
+    Raises `Refused` if the call is over or they have not applied.
+    """
     permit(by, "supervision.withdraw", project.place_id, project.path)
     require(now < queries.supervision(project.id).consent_until, rules.CALL_OVER)
     row = queries.consent(project.id, by.id)
@@ -78,7 +86,7 @@ def withdraw(by: Actor, project: Project, now: datetime) -> None:
 
 
 def interested(project: Project) -> set[int]:
-    """Who has an interest in a project or in the proposal it came from."""
+    """Return the ids of people with a conflict of interest in the project or its proposal."""
     found: set[int] = {project.author_id}
     for kind, subject_id in (("project", project.id), ("proposal", project.proposal_id)):
         if journal_hooks.find_interested_people.is_implemented(kind):
@@ -87,12 +95,14 @@ def interested(project: Project) -> set[int]:
 
 
 def related(project: Project) -> set[int]:
-    """They, and who lives with one of its authors: nobody of them supervises it."""
+    """Return the ids of people who may not supervise the project: those with a conflict of interest and its
+    authors' households.
+    """
     return interested(project) | households(project.proposal_id)
 
 
 def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: bool = False) -> None:
-    """The lot was not prepared in time: said publicly, with who should have, or that `nobody` can stand in it."""
+    """Publish that a supervisor draw is overdue; `nobody` reports that there are no eligible candidates."""
     project = db.session.get_one(Project, call.project_id)
     permit(by, "supervision.disclose_overdue", project.place_id, project.path)
     due, call.overdue_at = call.lot_due_at, now
@@ -102,10 +112,10 @@ def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: boo
 
 
 def named(project: Project) -> dict[str, str]:
-    """A project as sentences name it."""
+    """Return the project's code and title as message parameters."""
     return {"code": project.code, "title": project.title}
 
 
 def url(project: Project) -> str:
-    """Where its supervision is shown."""
+    """Return the path of the project's supervision page."""
     return f"/projects/{project.code}/oversight"

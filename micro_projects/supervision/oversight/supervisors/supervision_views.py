@@ -1,4 +1,4 @@
-"""A project's supervision: its page, the call, the lot, visits."""
+"""Views for a project's supervision page, the call for supervisors, the draw and site visits."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from micro_projects.web.transactions import begin_write
 @bp.get("/projects/<code>/oversight")
 @allow("oversight.read")
 def project(code: str) -> Any:
-    """Who supervises a project, what they saw, what they found."""
+    """Show a project's supervisors, site visits, findings and reports."""
     about = projects.project(code)
     seats, after = queries.seats_shown(about.id), paging.after_id()
     return render_template(
@@ -60,7 +60,7 @@ def project(code: str) -> Any:
 
 
 def _mine(about: Project, seats: Any) -> dict[str, bool]:
-    """What the reader may do here: for buttons only."""
+    """Return flags for which supervision buttons to show the current user."""
     who = get_actor_or_none()
     serves = who is not None and any(s.person_id == who.person_id and s.state == "serving" for s in seats)
     return {
@@ -77,11 +77,12 @@ def _mine(about: Project, seats: Any) -> dict[str, bool]:
 @bp.get("/projects/<code>/supervise")
 @allow("oversight.read")
 def call(code: str) -> Any:
-    """The call for supervisors, and the one button."""
+    """Show a project's call for supervisors with the application form."""
     return _call(projects.project(code), forms.Consent())
 
 
 def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -> str:
+    """Render the call for supervisors with the user's eligibility and any error."""
     who, called = get_actor_or_none(), queries.supervision(about.id)
     return render_template(
         "supervision/oversight/supervisors/call.html",
@@ -99,7 +100,7 @@ def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -
 
 
 def _why_not(about: Project, load: int) -> str:
-    """Why the reader cannot put themselves forward; empty when they can, or are not signed in."""
+    """Return a code for why the current user cannot volunteer; empty if they can or are not signed in."""
     who = get_actor_or_none()
     if who is None:
         return ""
@@ -115,7 +116,7 @@ def _why_not(about: Project, load: int) -> str:
 @bp.post("/projects/<code>/supervise")
 @allow("supervision.consent")
 def consent(code: str) -> Any:
-    """Put oneself forward."""
+    """Process the current user's application to supervise the project."""
     about, form = projects.project(code), forms.Consent()
     return handle_form(
         form,
@@ -129,7 +130,7 @@ def consent(code: str) -> Any:
 @bp.post("/projects/<code>/supervise/withdraw")
 @allow("supervision.withdraw")
 def withdraw(code: str) -> Any:
-    """Change one's mind."""
+    """Withdraw the current user's application to supervise the project."""
     with begin_write() as at:
         actions.withdraw(get_actor(), projects.project(code), at)
     return redirect(url_for("oversight.call", code=code), 303)
@@ -138,15 +139,17 @@ def withdraw(code: str) -> Any:
 @bp.route("/projects/<code>/supervise/lot", methods=["GET", "POST"])
 @allow("supervision.prepare_lot")
 def lot(code: str) -> Any:
-    """Prepare the lot: name the public number."""
+    """Show or process the form that prepares a supervisor draw by naming its public number."""
     about, form = projects.project(code), forms.PrepareLot()
     permit(get_actor(), "supervision.prepare_lot", about.place_id, about.path)
 
     def prepare(at: datetime) -> str:
+        """Prepare the draw from the form and return its code."""
         due = forms.local(form.number_due_at.data, ZONE)
         return seat_actions.prepare_lot(get_actor(), about, form.number_source.data, due, at).code
 
     def page(refused: Refused | None) -> str:
+        """Render the draw preparation form with any error."""
         return render_template(
             "supervision/oversight/supervisors/lot.html",
             project=about,
@@ -164,7 +167,7 @@ def lot(code: str) -> Any:
 @bp.post("/projects/<code>/supervise/leave")
 @allow("supervision.leave")
 def leave(code: str) -> Any:
-    """Resign."""
+    """Resign the current user as the project's supervisor."""
     with publish() as at:
         seat_actions.leave(get_actor(), projects.project(code), at)
     return redirect(url_for("oversight.project", code=code), 303)
@@ -173,11 +176,12 @@ def leave(code: str) -> Any:
 @bp.get("/projects/<code>/visits/new")
 @allow("inspection.record")
 def visit_form(code: str) -> Any:
-    """Where the check-list was before phones kept it."""
+    """Redirect the old site visit URL to the offline-capable form."""
     return redirect(url_for("oversight.phone_visit", code=code))
 
 
 def _visit_page(about: Project, form: forms.Visit, refused: Refused | None = None) -> str:
+    """Render the site visit form, without offline scripts, with any error."""
     return render_template(
         "supervision/oversight/visit_form.html",
         project=about,
@@ -191,7 +195,7 @@ def _visit_page(about: Project, form: forms.Visit, refused: Refused | None = Non
 @bp.post("/projects/<code>/visits/new")
 @allow("inspection.record")
 def record_visit(code: str) -> Any:
-    """Keep a visit; its photos are decoded before the act."""
+    """Store a site visit submitted as an ordinary form. Photos are decoded before the write transaction."""
     about, form = projects.project(code), forms.Visit()
     return handle_form(
         form,
@@ -207,7 +211,7 @@ def record_visit(code: str) -> Any:
 @bp.get("/inspections/<code>")
 @allow("oversight.read")
 def visit(code: str) -> Any:
-    """One visit."""
+    """Show a site visit with its checklist and photos."""
     made = queries.inspection(code)
     who = get_actor_or_none()
     return render_template(

@@ -1,1 +1,1 @@
-"""Visits, guides and reports."""
+"""Supervisors' site visits, their guide and their final reports. Start with `actions.py`."""

@@ -1,4 +1,4 @@
-"""A supervisor visits and says what was there: disclosed."""
+"""The command that records and publishes a supervisor's site visit."""
 
 from __future__ import annotations
 
@@ -26,7 +26,9 @@ VISITED = N_(
 
 
 def require_serving(by: Actor, project: Project) -> None:
-    """Refuse everybody but a supervisor in office of this very project, without an interest in it (invariant 9)."""
+    """Raise `Refused` unless the actor is a serving supervisor of the project with no conflict of interest
+    (invariant 9).
+    """
     require(by.id in queries.serving(project.id), rules.NOT_SERVING)
     require(by.id not in related(project), rules.INTERESTED)
 
@@ -40,7 +42,10 @@ def record(
     photos: Sequence[tuple[Prepared, str]],
     now: datetime,
 ) -> Inspection:
-    """One visit: `found` maps lines of the check-list to ``yes``, ``no``, ``unseen``; `photos` are (file, words)."""
+    """Record, publish and return a site visit.
+
+    `found` maps checklist items to ``yes``, ``no`` or ``unseen``; `photos` are (file, description).
+    """
     permit(by, "inspection.record", project.place_id, project.path)
     require_serving(by, project)
     born = project.born_at.astimezone(ZONE).date()
@@ -77,6 +82,7 @@ def record(
 def _disclose(
     project: Project, visit: Inspection, seen: Mapping[str, str], photos: Sequence[File], now: datetime
 ) -> None:
+    """Publish a site visit's checklist results, photo hashes and notes."""
     words = list(seen.values())
     disclose_about(
         project,
@@ -96,6 +102,6 @@ def _disclose(
             "visit": visit.code,
             "visited_on": visit.visited_on.isoformat(),
         },
-        # its own part, so that a name somebody wrote can be withheld without touching the rest
+        # The notes are a separate part so that names in them can be redacted.
         attachments={"visit": ("text/plain", visit.text.encode())} if visit.text else None,
     )

@@ -1,4 +1,4 @@
-"""What supervisors read at the beginning and write at the end."""
+"""Views for the supervisors' guide and final report."""
 
 from __future__ import annotations
 
@@ -25,13 +25,13 @@ from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
 
 ASKED = ("worker", "officer")
-"""Whom a supervisor turns to: named in full, as officials are."""
+"""The staff roles listed, with full names, as a supervisor's contacts."""
 
 
 @bp.get("/projects/<code>/supervise/guide")
 @allow("oversight.read")
 def guide(code: str) -> Any:
-    """The sheet, with the button of who was drawn."""
+    """Show the supervisors' guide, with a confirmation button for a serving supervisor."""
     about, who = projects.project(code), get_actor_or_none()
     seats = queries.seats(about.id) if who else []
     mine = next((s for s in seats if who and s.person_id == who.id and s.state == "serving"), None)
@@ -41,6 +41,7 @@ def guide(code: str) -> Any:
 
 
 def _whom(about: Project) -> list[tuple[str, str]]:
+    """Return (role label, holders' names) for the staff whom the project's supervisors can contact."""
     found = people.holders(about.path, now(), ASKED)
     return [(_(ROLES[role]), _("、").join(one.name for one in found if one.role == role)) for role in ASKED]
 
@@ -48,7 +49,7 @@ def _whom(about: Project) -> list[tuple[str, str]]:
 @bp.post("/projects/<code>/supervise/guide")
 @allow("supervision.read_guide")
 def read_guide(code: str) -> Any:
-    """Read it."""
+    """Record that the supervisor has read the guide and redirect to their tasks."""
     with begin_write() as at:
         report_actions.confirm_read(get_actor(), projects.project(code), at)
     return redirect(url_for("oversight.tasks_page"), 303)
@@ -57,18 +58,19 @@ def read_guide(code: str) -> Any:
 @bp.get("/projects/<code>/supervise/guide.pdf")
 @allow("oversight.read")
 def guide_sheet(code: str) -> Any:
-    """The same on one sheet of paper."""
+    """Send the supervisors' guide as a PDF."""
     return documents.send_pdf(lambda: _sheet(code, large=False), f"{code}-guide")
 
 
 @bp.get("/projects/<code>/supervise/guide-large.pdf")
 @allow("oversight.read")
 def guide_large(code: str) -> Any:
-    """And in large print."""
+    """Send the supervisors' guide as a large-print PDF."""
     return documents.send_pdf(lambda: _sheet(code, large=True), f"{code}-guide-large")
 
 
 def _sheet(code: str, *, large: bool) -> Document:
+    """Build the supervisors' guide document for a project."""
     whole = page_queries.load_project_page(code)
     about = whole.project
     parts = (
@@ -86,7 +88,7 @@ def _sheet(code: str, *, large: bool) -> Document:
 @bp.route("/projects/<code>/supervise/report", methods=["GET", "POST"])
 @allow("supervision.report")
 def report_form(code: str) -> Any:
-    """Three sentences at the end."""
+    """Show or process the form for a supervisor's final report."""
     about, form = projects.project(code), forms.Report()
     report_queries.seat(about.id, get_actor().id)
     return handle_form(

@@ -1,11 +1,11 @@
-"""What a supervisor has to know, on one page (监督员须知): the same words on the web and on paper."""
+"""The text of the supervisors' guide (监督员须知), shared by the web page and the PDF."""
 
 from __future__ import annotations
 
 from micro_projects.kernel.refusal import N_
 
 HOURS = 10
-"""What it takes from the first visit to acceptance, in all."""
+"""The estimated total hours of supervising, from the first visit to acceptance."""
 
 LOOK_AT = {
     "works": (
@@ -30,7 +30,7 @@ LOOK_AT = {
         N_("有没有向居民另外收钱、推销？这是不允许的。"),
     ),
 }
-"""By kind of project."""
+"""What to check, by kind of project."""
 
 MAY = (
     N_("随时去看，不用事先打招呼；可以请施工单位拿出合同和合格证。"),

@@ -1,4 +1,4 @@
-"""What a supervisor saw on a visit."""
+"""Database models for supervisors' site visits."""
 
 from datetime import date, datetime
 
@@ -11,14 +11,14 @@ from micro_projects.extensions import Base
 
 
 class Inspection(Base):
-    """One visit (查看): when, by whom, in words; its check-list and photos beside it."""
+    """A supervisor's site visit (查看)."""
 
     __tablename__ = "inspection"
     __table_args__ = (UniqueConstraint("project_id", "number"),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     code: Mapped[str] = mapped_column(unique=True)
-    """``FT-LH-2026-001-V1``."""
+    """Such as ``FT-LH-2026-001-V1``."""
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"))
     number: Mapped[int]
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
@@ -28,11 +28,11 @@ class Inspection(Base):
     told: Mapped[str] = column_property(
         telling.redact_column(text, "project", project_id, "inspection", "visit"), deferred=True
     )
-    """The text for a page: not once it is withheld from the log."""
+    """The text for display, with redaction applied."""
 
 
 class InspectionItem(Base):
-    """One line of the check-list as it was found."""
+    """The result of one checklist item on a visit."""
 
     __tablename__ = "inspection_item"
     __table_args__ = (CheckConstraint("found IN ('yes','no','unseen')", name="found"),)
@@ -54,7 +54,7 @@ class InspectionPhoto(Base):
 
 for table in ("inspection", "inspection_item", "inspection_photo"):
     append_only(table)
-# Only who was drawn for this very project records a visit to it.
+# Only the project's serving supervisors can record a visit.
 add_check_trigger(
     "inspection_by_supervisor",
     "inspection",

@@ -1,4 +1,4 @@
-"""The list that a supervisor takes along to a visit, for those who would rather write than type."""
+"""The printable site visit checklist."""
 
 from __future__ import annotations
 
@@ -19,11 +19,12 @@ from micro_projects.web.pdf.documents import Document
 @bp.get("/projects/<code>/visit.pdf")
 @allow("oversight.read")
 def visit_sheet(code: str) -> Any:
-    """The visit's check-list on paper."""
+    """Send a project's blank site visit checklist as a PDF."""
     return documents.send_pdf(lambda: _visit(code), f"{code}-visit")
 
 
 def _visit(code: str) -> Document:
+    """Build a project's blank site visit checklist document."""
     whole = page_queries.load_project_page(code)
     project, contract = whole.project, whole.contract
     columns = [

@@ -1,4 +1,4 @@
-"""What supervisors confirm at the beginning, and what they say at the end."""
+"""Commands for confirming the supervisors' guide and for final reports."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ REPORTED = N_("项目%(code)s“%(title)s”的一位居民监督员写了监督
 
 
 def confirm_read(by: Actor, project: Project, now: datetime) -> None:
-    """A supervisor read what they may do. Nothing waits for it; the page shows it."""
+    """Record that a supervisor has read the guide. It is displayed but is not a precondition for anything."""
     permit(by, "supervision.read_guide", project.place_id, project.path)
     seat = queries.seat_of(project.id, by.id)
     if seat.read_at is None:
@@ -31,7 +31,10 @@ def confirm_read(by: Actor, project: Project, now: datetime) -> None:
 
 
 def report(by: Actor, project: Project, looked: str, good: str, wrong: str, now: datetime) -> None:
-    """Three sentences once the work is accepted or the term is over: disclosed."""
+    """Store and publish a supervisor's final report.
+
+    Raises `Refused` before acceptance or the end of their term, or if they already reported.
+    """
     permit(by, "supervision.report", project.place_id, project.path)
     seat = report_queries.seat(project.id, by.id)
     require(seat.state == "ended" or project.state in rules.REPORTING, rules.REPORT_EARLY)
@@ -48,13 +51,13 @@ def report(by: Actor, project: Project, looked: str, good: str, wrong: str, now:
         build_message(REPORTED, **named(project), visits=visits),
         at=now,
         facts={"visits": visits},
-        # each its own part, so that a name somebody wrote can be withheld without touching the rest
+        # Each text is a separate part so that names in it can be redacted.
         attachments={name: ("text/plain", text.encode()) for name, text in words.items()},
     )
 
 
 def ask_report(by: Actor, seat: Supervisor, now: datetime) -> None:
-    """Ask for it; the second time is the last."""
+    """Notify a supervisor that their final report is due, or send the single reminder if they were already asked."""
     project = db.session.get_one(Project, seat.project_id)
     permit(by, "supervision.ask_report", project.place_id, project.path)
     text = notifications.REPORT_DUE if seat.asked_at is None else notifications.REPORT_AGAIN

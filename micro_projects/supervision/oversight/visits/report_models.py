@@ -1,4 +1,4 @@
-"""What each supervisor says at the end, in three sentences."""
+"""The database model for supervisors' final reports."""
 
 from datetime import datetime
 from typing import Any
@@ -12,7 +12,8 @@ from micro_projects.extensions import Base
 
 
 def _of_report(text: Any, part: str, supervisor_id: Any, at: Any) -> ColumnElement[str]:
-    seat = table("supervisor", column("id"), column("project_id"))  # its model imports this one
+    """Return the SQL expression for one part of a supervisor's report, with redaction applied."""
+    seat = table("supervisor", column("id"), column("project_id"))  # avoids a circular import
     project_id = (
         select(seat.c.project_id).where(seat.c.id == supervisor_id).correlate_except(seat).scalar_subquery()
     )
@@ -20,7 +21,7 @@ def _of_report(text: Any, part: str, supervisor_id: Any, at: Any) -> ColumnEleme
 
 
 class SupervisorReport(Base):
-    """A supervisor's own short report (监督小结); once, never changed."""
+    """A supervisor's immutable final report (监督小结)."""
 
     __tablename__ = "supervisor_report"
     __table_args__ = (CheckConstraint("looked <> '' AND good <> '' AND wrong <> ''", name="whole"),)
@@ -38,7 +39,7 @@ class SupervisorReport(Base):
 
 
 append_only("supervisor_report")
-# Only who really held a seat reports on it.
+# Only someone who has served can write a report.
 add_check_trigger(
     "supervisor_report_served",
     "supervisor_report",

@@ -1,4 +1,4 @@
-"""Supervisors' own reports: who is asked, who wrote, who has not."""
+"""Queries for supervisors' final reports and who owes one."""
 
 from __future__ import annotations
 
@@ -20,22 +20,25 @@ from micro_projects.supervision.oversight.models import Inspection, Supervisor, 
 
 
 def _served() -> ColumnElement[bool]:
-    """Who ever held a seat, as opposed to standing by."""
+    """Return the SQL condition that a supervisor has served rather than only been a reserve."""
     return Supervisor.holding_id.is_not(None)
 
 
 def _unreminded() -> ColumnElement[bool]:
-    """The seats of ``ix_supervisor_unreminded``; nobody is reminded before being asked."""
+    """Return the SQL condition that a supervisor has served and had no reminder.
+
+    It matches the index ``ix_supervisor_unreminded``.
+    """
     return _served() & Supervisor.reminded_at.is_(None)
 
 
 def _over() -> ColumnElement[bool]:
-    """Accepted, or the term is over: now there is something to look back at."""
+    """Return the SQL condition that a report is due: the term has ended, or the project is accepted or terminated."""
     return or_(Supervisor.state == "ended", Project.state.in_(rules.REPORTING))
 
 
 def seat(project_id: int, person_id: int) -> Supervisor:
-    """The seat somebody holds or held; refused for everybody else."""
+    """Return the seat that the person holds or held on the project. Raises `Refused` (403) if they never served."""
     query = select(Supervisor).where(
         Supervisor.project_id == project_id, Supervisor.person_id == person_id, _served()
     )
@@ -43,7 +46,7 @@ def seat(project_id: int, person_id: int) -> Supervisor:
 
 
 def to_ask() -> Sequence[tuple[Supervisor, datetime]]:
-    """Whose time has come and whom nobody asked yet, with since when."""
+    """Return (seat, due since) for supervisors whose report is due and who have not been asked."""
     return [
         (one, one.state_since if one.state == "ended" else since)
         for one, since in db.session.execute(*_to_ask())
@@ -52,59 +55,69 @@ def to_ask() -> Sequence[tuple[Supervisor, datetime]]:
 
 @built_once
 def _to_ask() -> Executable:
+    """Build the query for supervisors not yet asked for a due report, with their project's last state change."""
     return _unasked(select(Supervisor, Project.state_since)).order_by(Supervisor.id)
 
 
 def _unasked(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
+    """Restrict a query to supervisors whose report is due, unwritten and not yet requested."""
     query = query.join_from(Supervisor, Project, Project.id == Supervisor.project_id)
     return query.where(_unreminded(), Supervisor.asked_at.is_(None), _over(), _nothing_written())
 
 
 def to_remind(now: datetime) -> Sequence[Supervisor]:
-    """Who was asked a week ago and has not written."""
+    """Return the supervisors asked at least `rules.REPORT_DAYS` ago who have no report and no reminder."""
     return db.session.scalars(*_to_remind(now - timedelta(days=rules.REPORT_DAYS))).all()
 
 
 @built_once
 def _to_remind(until: datetime) -> Select[Supervisor]:
+    """Build the query for supervisors asked by `until` who have no report and no reminder."""
     return select(Supervisor).where(_silent(until)).order_by(Supervisor.asked_at, Supervisor.id)
 
 
 def _silent(until: datetime) -> ColumnElement[bool]:
+    """Return the SQL condition that a supervisor was asked by `until` and has no report and no reminder."""
     return _unreminded() & (Supervisor.asked_at <= until) & _nothing_written()
 
 
 def may_owe(now: Moment) -> Exists:
-    """That somebody was asked a week ago and not reminded, whether or not they wrote; or that `to_ask` has somebody."""
+    """Return a cheap SQL pre-check that some report request or reminder may be due. It can give false positives."""
     waited = exists().where(_unreminded(), Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS))
     return select(literal(1)).where(waited | _unasked(select(Supervisor.id)).exists()).exists()
 
 
 def owing_lately(now: datetime) -> set[tuple[Any, ...]]:
-    """Everybody of `to_ask`, and those of `to_remind` whose week has just ended: who wrote in time stays unread."""
+    """Return rows identifying supervisors to ask and those whose reminder recently fell due, for the scheduler's
+    change detection.
+    """
     until = now - timedelta(days=rules.REPORT_DAYS)
     return {tuple(row) for row in db.session.execute(*_owing_lately(until - LATELY, until))}
 
 
 @built_once
 def _owing_lately(since: datetime, until: datetime) -> Executable:
+    """Build the query for supervisors not yet asked, plus those asked between `since` and `until` who need a
+    reminder.
+    """
     seat = select(Supervisor.id, Supervisor.state_since)
     silent = seat.add_columns(Supervisor.asked_at).where(_silent(until), Supervisor.asked_at > since)
     return _unasked(seat.add_columns(Project.state_since)).union_all(silent)
 
 
 def _nothing_written() -> ColumnElement[bool]:
+    """Return the SQL condition that a supervisor has not written a report."""
     return ~select(SupervisorReport.at).where(SupervisorReport.supervisor_id == Supervisor.id).exists()
 
 
 def visits_by(project_id: int, person_id: int) -> int:
-    """How often somebody went and looked."""
+    """Return the number of site visits that the person made to the project."""
     query = select(func.count()).where(Inspection.project_id == project_id, Inspection.by_id == person_id)
     return db.session.scalar(query) or 0
 
 
 class Told(NamedTuple):
-    """A supervisor's report as the page shows it; `report` None: not written."""
+    """A supervisor's name and report for display; `report` is None if not written."""
 
     name: str
     asked_at: datetime | None
@@ -112,12 +125,13 @@ class Told(NamedTuple):
 
 
 def told(project_id: int) -> Sequence[Told]:
-    """Everybody who was asked for a report on a project, with it: one statement."""
+    """Return the project's supervisors who were asked for or wrote a report, with their reports."""
     return [Told(*row) for row in db.session.execute(*_told(project_id))]
 
 
 @built_once
 def _told(project_id: int) -> Executable:
+    """Build the query for a project's supervisors and reports, with the columns of `Told`."""
     return (
         select(Person.public_name, Supervisor.asked_at, SupervisorReport)
         .select_from(Supervisor)
