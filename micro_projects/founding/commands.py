@@ -32,12 +32,19 @@ from micro_projects.web.transactions import begin_write
 
 @click.command("found")
 @click.argument("file", required=False, type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@click.option("--template", "empty", type=click.Path(dir_okay=False, path_type=Path), help="Write the form.")
-@click.option("--yes", is_flag=True, help="Do not ask before founding.")
 @click.option(
-    "--district", default="", metavar="NAME", help="The district, when the workbook does not say it."
+    "--template",
+    "empty",
+    type=click.Path(dir_okay=False, path_type=Path),
+    help="Write a blank workbook to this path.",
 )
-@click.option("--term", default="", metavar="FROM-UNTIL", help="For whoever has none: 2027.1.1-2029.12.31.")
+@click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
+@click.option(
+    "--district", default="", metavar="NAME", help="District name, if the workbook does not give it."
+)
+@click.option(
+    "--term", default="", metavar="FROM-UNTIL", help="Default term of office, e.g. 2027.1.1-2029.12.31."
+)
 @TOLD
 def found_command(
     file: Path | None, empty: Path | None, yes: bool, district: str, term: str, columns: tuple[str, ...]

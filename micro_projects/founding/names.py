@@ -17,7 +17,7 @@ _ENGLISH = {
 
 
 def code(level: str, name: str, above: str, taken: Container[str]) -> str:
-    """Return an area code not in `taken`: LJ for 临江区, WJ-LY for 柳荫社区 under WJ, WJ-LY-G1 for its 第1网格."""  # zh only
+    """Return a pinyin-based area code not in `taken`, such as LJ, WJ-LY or WJ-LY-G1 by level."""
     if level == "grid":
         number = re.search(r"\d+", usual(level, name))
         first = f"{above}-G{int(number[0])}" if number else f"{above}-G{_letters(name)}"

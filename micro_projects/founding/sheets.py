@@ -194,7 +194,7 @@ def _known(book: Workbook, told: Mapping[str, str]) -> tuple[str, Read] | str | 
 
 
 def _titled(sheets: Sequence[Sheet]) -> str:
-    """Return the district name from a sheet title (临江区 from 临江区民生微实事辖区一览表), or an empty string."""  # zh only
+    """Return the district name with which a sheet title begins, or an empty string."""
     titles = (str(cell) for sheet in sheets for row in sheet.rows[:3] for cell in row)
     found = (re.match(r"\w{1,6}?(?<!社)区(?=\w{4})", title) for title in titles)  # zh only
     return next((match[0] for match in found if match), "")
