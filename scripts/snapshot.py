@@ -1,8 +1,8 @@
-"""The state of the demo that `make run` opens (micro_projects/demo/snapshot.py).
+"""Manage the demo snapshot that `make run` opens (micro_projects/demo/snapshot.py).
 
-.venv/bin/python scripts/snapshot.py                   plays it anew and keeps it: some minutes
-.venv/bin/python scripts/snapshot.py check             says when another script or other rules played it
-.venv/bin/python scripts/snapshot.py pack HOME FILE    packs a data folder; its file `left` says when it was left
+.venv/bin/python scripts/snapshot.py                   regenerate the snapshot (takes a few minutes)
+.venv/bin/python scripts/snapshot.py check             warn if the demo scripts or default rules have changed
+.venv/bin/python scripts/snapshot.py pack HOME FILE    pack a data folder; HOME/left holds its ISO end time
 """
 
 from __future__ import annotations
@@ -22,11 +22,11 @@ from micro_projects.ops import migrations  # noqa: E402
 from micro_projects.settings import from_environment  # noqa: E402
 
 PRESENT = datetime.fromisoformat("2026-05-18T09:00+08:00")
-"""A spring day, so that the whole year of the communities lies within holidays that were announced."""
+"""A spring day, so that the whole demo falls in years whose holidays are known."""
 
 
 def play() -> None:
-    """Play it in a throw-away folder, and pack that."""
+    """Simulate the demo in a temporary folder and replace the snapshot with the result."""
     with tempfile.TemporaryDirectory(prefix="micro-projects-demo-") as folder:
         home = Path(folder)
         app = create_app(from_environment({"MICRO_PROJECTS_HOME": folder, "MICRO_PROJECTS_DEMO": "1"}))
@@ -43,7 +43,7 @@ def play() -> None:
 
 
 def main(asked: list[str]) -> None:
-    """What was asked for."""
+    """Run the subcommand in the arguments `asked`, or exit with the usage text."""
     if asked[:1] == ["check"]:
         if snapshot.is_stale():
             print(

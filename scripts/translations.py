@@ -1,9 +1,9 @@
-"""Message ids are Chinese; each has its English in micro_projects/translations/en/**.po.
+"""Check that every Chinese message id has an English translation in micro_projects/translations/en/.
 
-.venv/bin/python scripts/translations.py check      what is missing or wrong, one line each; exit 1 when anything is
-.venv/bin/python scripts/translations.py missing    the missing entries, ready to paste, each with its file
+    .venv/bin/python scripts/translations.py check      print each problem; exit 1 if there are any
+    .venv/bin/python scripts/translations.py missing    print the missing entries, grouped by target file
 
-Words that follow a number have both forms in the English: ``%(n)d {person has|people have} voted``.
+Words after a number give both English forms: ``%(n)d {person has|people have} voted``.
 """
 
 from __future__ import annotations
@@ -57,17 +57,17 @@ class Found:
 
     @property
     def needs_english(self) -> bool:
-        """Whether it has Chinese words or marks; ``CSV`` is the same in both languages."""
+        """Whether the id contains Chinese characters or punctuation."""
         return bool(CHINESE.search(self.id) or CHINESE_MARK.search(self.id))
 
     @property
     def key(self) -> tuple[str | None, str]:
-        """What the catalogue finds it by."""
+        """The catalogue key: (context, message id)."""
         return self.context, self.id
 
 
 def in_code(root: Path = ROOT) -> dict[tuple[str | None, str], Found]:
-    """Every message id of the code and the templates."""
+    """Extract every message id from the code and templates, keyed by (context, id)."""
     found: dict[tuple[str | None, str], Found] = {}
     for path, method, options in _sources(root):
         for line, said, _, context in extract_from_file(method, path, keywords=KEYWORDS, options=options):
@@ -81,6 +81,7 @@ def in_code(root: Path = ROOT) -> dict[tuple[str | None, str], Found]:
 
 
 def _sources(root: Path) -> Iterator[tuple[Path, str, dict[str, str]]]:
+    """Yield (path, Babel extraction method, options) for each Python file and template."""
     for path in sorted((root / "micro_projects").rglob("*.py")):
         yield path, "python", {}
     for pattern in ("*.html", "*.txt"):
@@ -89,7 +90,7 @@ def _sources(root: Path) -> Iterator[tuple[Path, str, dict[str, str]]]:
 
 
 def in_english(root: Path = ROOT) -> Iterator[tuple[Path, Message]]:
-    """Every entry of every English file: (file, entry). Commented-out entries too: they are obsolete."""
+    """Yield (file, entry) for every English catalogue entry, including obsolete ones."""
     for path in sorted((root / "micro_projects" / "translations" / "en").rglob("*.po")):
         with path.open("rb") as po:
             catalogue = read_po(po, locale="en", abort_invalid=True)
@@ -99,7 +100,7 @@ def in_english(root: Path = ROOT) -> Iterator[tuple[Path, Message]]:
 
 
 def faults(root: Path = ROOT) -> list[str]:
-    """One line for each thing that is wrong."""
+    """Return one line for each missing, obsolete, inconsistent or unmarked translation."""
     code = in_code(root)
     english: dict[tuple[str | None, str], list[tuple[str, Message]]] = defaultdict(list)
     wrong = []
@@ -122,6 +123,7 @@ def faults(root: Path = ROOT) -> list[str]:
 
 
 def _faults_of(entry: Message, used: Found) -> Iterator[str]:
+    """Yield the problems of one catalogue entry: fuzzy, empty, wrong plural or placeholders, or leftover Chinese."""
     strings = entry.string if isinstance(entry.string, tuple) else (entry.string,)
     if entry.fuzzy:
         yield "fuzzy"
@@ -141,7 +143,7 @@ def _faults_of(entry: Message, used: Found) -> Iterator[str]:
 
 
 def _run_together(root: Path, english: dict[str, str]) -> Iterator[str]:
-    """Chinese needs no space between two sentences; their English does."""
+    """Yield a problem line where a template joins two sentences that need a space between them in English."""
     for path in sorted((root / "templates").rglob("*.html")):
         for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
             for first, second in NEXT_SENTENCE.findall(line):
@@ -150,9 +152,10 @@ def _run_together(root: Path, english: dict[str, str]) -> Iterator[str]:
 
 
 def _bare_in_templates(root: Path, ids: set[str | None]) -> Iterator[str]:
-    """Chinese in a template outside ``_()`` is never translated. An element with ``lang="zh…"`` may have it."""
+    """Yield a problem line for each Chinese text in a template outside ``_()`` or an element with ``lang="zh…"``."""
 
     def blank(match: re.Match[str]) -> str:
+        """Replace a match with its newlines only, preserving line numbers."""
         return "\n" * match[0].count("\n")
 
     for path in sorted((root / "templates").rglob("*.html")):
@@ -169,23 +172,23 @@ def _bare_in_templates(root: Path, ids: set[str | None]) -> Iterator[str]:
 
 
 OWN_WORDS = {"demo", "verifying", "witnessing", "reading.py", "validate_import.py"}
-"""The demo's people speak Chinese; what runs without the application says both languages itself."""
+"""Paths that may contain unmarked Chinese: the demo, and standalone tools that print both languages."""
 
 
 def _bare_in_code(root: Path, ids: set[str | None]) -> Iterator[str]:
-    """A Chinese phrase in code that nobody marked. A line that ends in ``# zh only`` means it; so do `OWN_WORDS`."""
+    """Yield a problem line for each unmarked Chinese phrase in code, except in `OWN_WORDS` or on ``zh only`` lines."""
     for path in sorted((root / "micro_projects").rglob("*.py")):
         if OWN_WORDS & set(path.relative_to(root).parts):
             continue
         source = path.read_text(encoding="utf-8")
         lines = source.splitlines()
         tree = ast.parse(source)
-        spoken = set()  # docstrings: the walk comes to a statement before its value
+        spoken = set()  # nodes to skip, such as docstrings
         for node in ast.walk(tree):
             if isinstance(node, ast.Expr):
                 spoken.add(id(node.value))
             elif isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "Column":
-                spoken |= {id(one) for one in ast.walk(node)}  # headings that people write: never translated
+                spoken |= {id(one) for one in ast.walk(node)}  # import column headings are never translated
             elif isinstance(node, ast.Constant) and isinstance(node.value, str) and id(node) not in spoken:
                 kept = UNTRANSLATED in lines[(node.end_lineno or node.lineno) - 1]
                 if SENTENCE.search(node.value) and node.value not in ids and not kept:
@@ -193,7 +196,7 @@ def _bare_in_code(root: Path, ids: set[str | None]) -> Iterator[str]:
 
 
 def missing(root: Path = ROOT) -> str:
-    """The missing entries as .po text, grouped by the file to paste them into."""
+    """Return the missing entries as .po text, grouped by the file they belong in."""
     known = {(entry.context, _ids(entry)[0]): file for file, entry in in_english(root)}
     found = in_code(root)
     beside: dict[Path, Counter[Path]] = defaultdict(Counter)
@@ -213,12 +216,13 @@ def missing(root: Path = ROOT) -> str:
 
 
 def _home(source: Path, beside: dict[Path, Counter[Path]]) -> Path:
-    """Where most of a source file's messages have their English; of a new file, most of its folder's."""
+    """Return the .po file that holds most translations of a source file or, for a new file, of its folder."""
     near = next((one for one in (source, *source.parents) if one in beside), None)
     return beside[near].most_common(1)[0][0] if near else Path("micro_projects/translations/en")
 
 
 def _stanza(one: Found) -> str:
+    """Format an untranslated .po entry for a message."""
     lines = [f"#: {place}" for place in one.places[:3]]
     lines += ["#, python-format"] if PLACE.search(one.id) else []
     lines += [f"msgctxt {_quoted(one.context)}"] if one.context else []
@@ -231,20 +235,23 @@ def _stanza(one: Found) -> str:
 
 
 def _quoted(text: str) -> str:
+    """Quote and escape text as a .po string."""
     escaped = text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n").replace("\t", "\\t")
     return f'"{escaped}"'
 
 
 def _ids(entry: Message) -> tuple[str, ...]:
+    """Return an entry's singular and any plural id as a tuple."""
     return entry.id if isinstance(entry.id, tuple) else (entry.id,)
 
 
 def _short(text: str) -> str:
+    """Truncate text to 60 characters."""
     return text if len(text) <= 60 else text[:59] + "…"
 
 
 def main(what: str) -> int:
-    """Do one of the two."""
+    """Run the ``check`` or ``missing`` subcommand and return its exit code."""
     if what == "missing":
         print(missing())
         return 0

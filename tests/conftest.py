@@ -1,8 +1,8 @@
-"""What every test may ask for. Each test has its own database, folder and clock; nothing real is waited for.
+"""Shared pytest hooks and fixtures. Each test gets its own database, data folder and manual clock.
 
-def test_something(client, clock): …            SQLite
-@pytest.mark.postgres                           PostgreSQL instead
-@pytest.mark.each_database                      both, one after the other
+def test_something(client, clock): …            runs on SQLite
+@pytest.mark.postgres                           runs on PostgreSQL instead
+@pytest.mark.each_database                      runs on both
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-os.environ.update(OPENBLAS_NUM_THREADS="1", OMP_NUM_THREADS="1")  # before numpy comes: one worker, one core
+os.environ.update(OPENBLAS_NUM_THREADS="1", OMP_NUM_THREADS="1")  # before numpy loads: one core per worker
 os.environ.update(PYPINYIN_NO_PHRASES="true")  # as the entry points set it
 
 import pytest
@@ -64,7 +64,7 @@ START = datetime.fromisoformat("2026-03-02T09:00:00.123456+08:00")
 
 hypothesis_settings.register_profile(
     "ours",
-    deadline=None,  # two busy cores are no reason to fail
+    deadline=None,  # a busy host must not fail tests
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.function_scoped_fixture],
     derandomize=not os.environ.get("NEW_CASES"),
     print_blob=True,
@@ -72,12 +72,13 @@ hypothesis_settings.register_profile(
 hypothesis_settings.load_profile("ours")
 
 
-# -- the run: one folder shared by its workers, made and removed by whoever starts them -----------------
+# The test run: hooks and the folder shared by its workers
 
 _RUN = pytest.StashKey[Path]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
+    """Add the ``--tier`` option."""
     parser.addoption(
         "--tier",
         choices=(*tiers.TIERS, "all"),
@@ -86,11 +87,12 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def _selected_tier(config: pytest.Config) -> str:
+    """Return the tier to run: ``--tier`` if given, else ``fast`` without paths and ``all`` with them."""
     return config.getoption("tier") or ("fast" if config.args == config.getini("testpaths") else "all")
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Spare the fast tier the import of folders that hold none of its tests."""
+    """In the fast tier, skip importing folders that contain only integration tests."""
     skipped = (
         _selected_tier(config) == "fast" and tiers.find_folder(collection_path) in tiers.INTEGRATION_FOLDERS
     )
@@ -98,6 +100,7 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 def _deselect_other_tiers(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Remove the tests outside the selected tier from `items`."""
     selected = _selected_tier(config)
     kept, dropped = [], []
     for item in items:
@@ -111,12 +114,12 @@ def _deselect_other_tiers(config: pytest.Config, items: list[pytest.Item]) -> No
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Workers are told the folder; everybody else makes one."""
+    """Create the run's folder (workers reuse the controller's) and apply process-wide test settings."""
     given = getattr(config, "workerinput", {}).get("run_folder")
     config.stash[_RUN] = Path(given) if given else rundir.make()
     rundir.compile_once(config.stash[_RUN])
     announced.forget_later_years()
-    gc.disable()  # until all is collected
+    gc.disable()  # until collection ends
     os.umask(0o022)
 
 
@@ -127,7 +130,7 @@ def pytest_configure_node(node: Any) -> None:
 
 
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """Every disclosure any test makes is held against its schema; the clock passes nothing by that is due."""
+    """Install the run-wide checks on log entries, scheduled jobs and audit entries, and the speed-ups."""
     disclosed.watch(session.config.stash[_RUN])
     asleep.watch()
     belonging.watch()
@@ -146,7 +149,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def pytest_collection_finish(session: pytest.Session) -> None:
-    """From here on the garbage is looked for seldom."""
+    """Re-enable garbage collection, at a low frequency."""
     quick.little_garbage()
 
 
@@ -178,13 +181,13 @@ def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
-    """The run's own server is stopped and its folder removed."""
+    """Stop the run's PostgreSQL server and remove its folder."""
     if not hasattr(config, "workerinput") and _RUN in config.stash:
         rundir.remove(config.stash[_RUN])
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    """`each_database` runs a test twice."""
+    """Parametrize tests marked `each_database` over SQLite and PostgreSQL."""
     if metafunc.definition.get_closest_marker("each_database"):
         if "database_kind" not in metafunc.fixturenames:
             metafunc.fixturenames.append("database_kind")
@@ -194,7 +197,7 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool:
-    """As pytest does it."""
+    """Run a test with pytest's standard protocol on a preallocated stack, collecting garbage occasionally."""
     quick.sweep()
     return quick.with_deep_stack(runner.pytest_runtest_protocol, item, nextitem)
 
@@ -207,10 +210,11 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 @pytest.fixture(scope="session", autouse=True)
 def no_network() -> Iterator[None]:
-    """Tests reach this machine only, and the machines of a network of their own."""
+    """Fail any socket connection that is not to loopback or a test's own network namespace."""
     connect = socket.socket.connect
 
     def guarded(self: socket.socket, address: Any) -> None:
+        """Connect only if the address is local; otherwise raise `AssertionError`."""
         if self.family != socket.AF_UNIX and address[0] not in (
             "127.0.0.1",
             "::1",
@@ -227,14 +231,14 @@ def no_network() -> Iterator[None]:
 
 @pytest.fixture(autouse=True)
 def no_error_is_logged(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Unless the test makes something fail, and says so with ``logs_errors``."""
+    """Fail the test if the application logs an error, unless it is marked ``logs_errors``."""
     with nullcontext() if request.node.get_closest_marker("logs_errors") else swallowed.nothing():
         yield
 
 
 @pytest.fixture(autouse=True)
 def sheets_are_hung(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Each notice's sheet is on a board at once; not where a worker does it (`stage`), nor with ``unhung``."""
+    """Report every notice as posted on paper at once, unless the test uses `stage` or is marked ``unhung``."""
     if "stage" in request.fixturenames or request.node.get_closest_marker("unhung"):
         yield
         return
@@ -246,7 +250,7 @@ def sheets_are_hung(request: pytest.FixtureRequest) -> Iterator[None]:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Iterator[None]:
-    """The state a test begins from is in its place, for whoever looks at the files."""
+    """Restore any pending cached state before the test body runs."""
     if Stand.current is not None:
         Stand.current.stand()
     Stand.body = True
@@ -256,7 +260,7 @@ def pytest_runtest_call(item: pytest.Item) -> Iterator[None]:
         Stand.body = False
 
 
-# -- what a test stands on -----------------------------------------------------------------------------
+# Fixtures
 
 
 @pytest.fixture(scope="session")
@@ -267,7 +271,9 @@ def run_folder(pytestconfig: pytest.Config) -> Path:
 
 @pytest.fixture
 def clock(request: pytest.FixtureRequest, run_folder: Path) -> ManualClock:
-    """Stands at Monday 2 March 2026, nine in the morning in Shenzhen, until it is moved; after a played year later."""
+    """A manual clock set to 09:00 on Monday 2 March 2026 in Shenzhen, or to the end of the year for ``played``
+    tests.
+    """
     if request.node.get_closest_marker("played"):
         request.getfixturevalue("database_url")
         return ManualClock(year_support.ended(run_folder))
@@ -276,7 +282,7 @@ def clock(request: pytest.FixtureRequest, run_folder: Path) -> ManualClock:
 
 @pytest.fixture
 def databases(run_folder: Path) -> Iterator[Databases]:
-    """Fresh databases; they are gone when the test is over."""
+    """A factory for fresh databases, which are dropped after the test."""
     made = Databases(run_folder)
     yield made
     made.drop_all()
@@ -295,7 +301,10 @@ def database_kind(request: pytest.FixtureRequest) -> str:
 def database_url(
     databases: Databases, database_kind: str, request: pytest.FixtureRequest, run_folder: Path, home: Path
 ) -> str:
-    """A database with tables and no rows; ``@pytest.mark.founded``: the demo's district; ``played``: its whole year."""
+    """The URL of a database with tables and no rows.
+
+    Marker ``founded`` adds the demo district; ``played`` adds its complete year.
+    """
     if request.node.get_closest_marker("played"):
         return year_support.url(databases, database_kind, run_folder, home)
     if request.node.get_closest_marker("founded"):
@@ -316,7 +325,7 @@ def home(run_folder: Path, request: pytest.FixtureRequest) -> Iterator[Path]:
 
 @pytest.fixture
 def environment(home: Path, database_url: str, request: pytest.FixtureRequest) -> dict[str, str]:
-    """The settings as the environment would say them: ``os.environ | environment`` for a process."""
+    """The test application's settings as environment variables."""
     address = "http://127.0.0.1"
     if "listening" in request.fixturenames:
         port = request.getfixturevalue("listening").getsockname()[1]
@@ -346,10 +355,10 @@ def app(
     monkeypatch: pytest.MonkeyPatch,
     request: pytest.FixtureRequest,
 ) -> Iterator[Flask]:
-    """The whole application, as it is put together for people; an unexpected error reaches the test."""
+    """The complete Flask application in testing mode, so unexpected errors propagate to the test."""
     from micro_projects.extensions import db
 
-    served = "listening" in request.fixturenames  # its port is in what it says and writes
+    served = "listening" in request.fixturenames  # the port becomes part of its settings
     made = application.new(settings, clock) if served else application.moved(settings, clock)
     if not served:
         Stand.current = Stand(made, clock, databases, monkeypatch)
@@ -372,25 +381,23 @@ def inside(app: Flask) -> Iterator[Flask]:
 
 @pytest.fixture
 def client(app: Flask) -> Client:
-    """A browser without a screen that inspects every page it is given."""
+    """A test client that checks the HTML of every response."""
     made = app.test_client()
     assert isinstance(made, Client)
     return made
 
 
 _FOUNDED: dict[str, Founded] = {}
-"""By what a database was made from."""
+"""Cached by database template."""
 
 
 @pytest.fixture
 def founded(app: Flask, databases: Databases) -> Founded:
-    """The demo's district, with ``@pytest.mark.founded``: places, people, roles, roll, calendar, log."""
+    """The area ids of the demo district. Requires ``@pytest.mark.founded``."""
     from micro_projects.demo.founding import again
 
     origin = databases.origins.get(app.extensions["settings"].database_url, "")
-    if (
-        origin not in _FOUNDED
-    ):  # equal in every copy; who asks a new SQLite connection waits until it has read all tables
+    if origin not in _FOUNDED:  # cached because a new SQLite connection is slow to load the schema
         with app.app_context():
             found = again()
         if not origin:

@@ -1,4 +1,4 @@
-"""Another account of the machine, for a while: files are opened as it may open them."""
+"""Temporarily run as another Unix user, to test file permissions."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from pathlib import Path
 import pytest
 
 GROUP, WEB, SIGNER = 64_242, 64_243, 64_244
-"""Numbers that no account has."""
+"""Unused group and user ids."""
 
 
 @contextmanager
 def account(user: int, group: int = GROUP) -> Iterator[None]:
-    """Run as `user`, in `group` only. Skipped, aloud, where the tests do not run as root."""
+    """Run the block as `user` in only `group`. Skips the test unless it runs as root."""
     if os.geteuid() != 0:
         pytest.skip("only root can be other accounts")
     groups = os.getgroups()
@@ -31,6 +31,6 @@ def account(user: int, group: int = GROUP) -> Iterator[None]:
 
 
 def give(folder: Path, user: int, group: int = GROUP) -> None:
-    """A folder and all in it belong to `user`."""
+    """Change the owner of a folder and its contents."""
     for path in (folder, *folder.rglob("*")):
         os.chown(path, user, group)

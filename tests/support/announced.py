@@ -13,10 +13,10 @@ _is_announced = calendar_source.is_announced
 
 
 def forget_later_years() -> None:
-    """A test that needs a later year's holidays enters them itself (`makers/holidays.py`)."""
+    """Hide the holidays of years after `LAST`. Tests that need them use `makers/holidays.py`."""
     calendar_source.is_announced = lambda year: year <= LAST and _is_announced(year)
 
 
 def learn_later_years(monkeypatch: pytest.MonkeyPatch) -> None:
-    """For the rest of one test, know every year that the library has: as after an upgrade."""
+    """Restore all years that the holiday library knows, for the rest of one test."""
     monkeypatch.setattr(calendar_source, "is_announced", _is_announced)

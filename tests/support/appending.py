@@ -1,6 +1,6 @@
-"""What a process does that appends to the log, act after act, until the log is large enough or it is killed.
+"""A subprocess body that appends to the public log until it is large enough or killed.
 
-Each act it was acknowledged is printed, a line each.
+It prints one line for each committed transaction.
 """
 
 from __future__ import annotations
@@ -10,8 +10,7 @@ import sys
 from hashlib import sha256
 
 ENTRIES, IN_FULL = 100, 4
-"""In one act: its journal row and its entries stand or fall together. The first few are whole disclosures, the others
-bare entries by the same way into the log, so that thousands take seconds."""
+"""Entries per transaction, and how many of them are full disclosures; the rest are bare, for speed."""
 
 
 def main(name: str, target: int) -> None:
@@ -33,7 +32,7 @@ def main(name: str, target: int) -> None:
     disclosed.only_made_up()
 
     def bare(like: LogEntry) -> LogEntry:
-        """One more entry of the same act, without parts."""
+        """Return a copy of the log entry `like` without content parts."""
         columns = {c.name: getattr(like, c.name) for c in LogEntry.__table__.columns}
         manifest = canonical.dump({"parts": [], "v": 1})
         content = sha256(manifest)

@@ -1,7 +1,6 @@
-"""One application per process, moved from one test's data folder and database to the next's.
+"""Reuse one Flask application per process, pointing it at each test's data folder and database.
 
-Making an application, its rules and its templates takes as long as a short test. What a test did to the one it had
-(attributes, settings, what pages keep in memory) is undone before the next test gets it.
+Creating an application takes as long as a short test. A test's changes to it are undone before the next.
 """
 
 from __future__ import annotations
@@ -27,7 +26,7 @@ _KNOWN: dict[tuple[str, ...], tuple[Flask, dict[str, Any]]] = {}
 
 
 def own(settings: Settings) -> tuple[str, ...]:
-    """What an application is made for, but where its data lies."""
+    """Return the cache key for an application: its settings without the data locations."""
     places = (str(settings.home), settings.database_url)
     kind = settings.database_url.split(":")[0]
     return kind, *(said for said in map(str, astuple(settings)) if not said.startswith(places))
@@ -35,12 +34,12 @@ def own(settings: Settings) -> tuple[str, ...]:
 
 @cache
 def connect() -> None:
-    """What packages ask of each other is registered for good: not only where a test has patched the register."""
+    """Register all packages' hooks once, before a test can patch the registry and lose them afterwards."""
     registry.connect()
 
 
 def new(settings: Settings, clock: Clock) -> Flask:
-    """An application of its own."""
+    """Create a new application that shares the process's compiled SQL cache."""
     app = made.create_app(settings, clock)
     with app.app_context():
         engines.share_compiled(db.engine)
@@ -48,10 +47,10 @@ def new(settings: Settings, clock: Clock) -> Flask:
 
 
 def moved(settings: Settings, clock: Clock) -> Flask:
-    """The process's application for these settings, as if it had just been made."""
+    """Return the cached application for these settings, reset and pointed at their database and clock."""
     if own(settings) not in _KNOWN:
         app = new(settings, clock)
-        assert app.jinja_env  # made when first asked for; its templates are worth keeping
+        assert app.jinja_env  # create the lazy Jinja environment so that it is kept
         before = {name: dict(held) if isinstance(held, dict) else held for name, held in vars(app).items()}
         _KNOWN[own(settings)] = app, before
         return app
@@ -67,6 +66,7 @@ def moved(settings: Settings, clock: Clock) -> Flask:
 
 
 def _undo(app: Flask, before: dict[str, Any]) -> None:
+    """Restore the application's attributes to the snapshot `before`."""
     for name in vars(app).keys() - before.keys():
         delattr(app, name)
     for name, held in before.items():

@@ -1,4 +1,4 @@
-"""The clock goes only into kinds of work that have a row to do them for (`Job.among`): now and then all are asked."""
+"""Check that the scheduler's shortcuts (`Job.among`, `Job.turns_on`) never skip work that is due."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from datetime import datetime
 from functools import wraps
 
 EVERY = 100
-"""Each hundredth time: over a run that is some hundred times, in the middle of every kind of story."""
+"""Check every this many scheduler passes."""
 
 
 def watch() -> None:
-    """From now on this process finds a kind of work that is due though the clock would have passed it by."""
+    """Patch the scheduler in this process to fail if it skips a job that has due work."""
     from micro_projects.extensions import db
     from micro_projects.kernel.jobs import Due, Job
     from micro_projects.server import scheduler
@@ -20,16 +20,19 @@ def watch() -> None:
     asked, awake = itertools.count(), scheduler.awake
 
     def due(of: set[str]) -> set[tuple[str, str]]:
+        """Return (job name, key) for the due items of the named jobs."""
         return {(job.name, one.key) for job in scheduler.jobs() if job.name in of for one in job.due(now())}
 
     def asleep(found: list[Job]) -> set[str]:
+        """Return the names of the jobs that are not in `found`."""
         return {job.name for job in scheduler.jobs()} - {job.name for job in found}
 
     @wraps(awake)
     def watched() -> list[Job]:
+        """Call `scheduler.awake`, occasionally asserting that no skipped job has due work."""
         found = awake()
         if next(asked) % EVERY == 0 and (missed := due(asleep(found))):
-            passed_by = asleep(awake())  # somebody else may have made it due since, or done it
+            passed_by = asleep(awake())  # recheck, as another thread may have changed it
             missed = {one for one in missed & due(passed_by) if one[0] in passed_by}
             assert not missed, f"due, but not among what it says: {sorted(missed)}"
         return found
@@ -38,6 +41,7 @@ def watch() -> None:
 
     @wraps(due_of)
     def compared(job: Job, at: datetime, read: scheduler.Read | None = None) -> list[Due]:
+        """Call `scheduler.due_of`, asserting that `turns_on` hides no due work."""
         found = due_of(job, at, read)
         if job.turns_on and not found and (missed := list(job.due(at))):
             db.session.rollback()  # another thread may have done it since this one began to read

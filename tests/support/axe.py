@@ -1,4 +1,4 @@
-"""What is wrong with a page as it is shown now, a line each: axe finds something, or one must scroll sideways."""
+"""Accessibility checks for a browser page: axe violations and horizontal scrolling."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 def violations(page: Page) -> list[str]:
-    """Each rule that is broken, with the first elements that break it."""
+    """Return a line for each violated axe rule, with its first offending elements."""
     if not page.evaluate("'axe' in window"):
         page.evaluate(f"{AXE_SCRIPT};0")
     found = page.evaluate("axe.run({ resultTypes: ['violations'] }).then((all) => all.violations)")
@@ -19,11 +19,11 @@ def violations(page: Page) -> list[str]:
 
 
 def too_wide(page: Page) -> list[str]:
-    """Whether one must scroll sideways."""
+    """Return a problem line if the page scrolls horizontally, otherwise an empty list."""
     wide, width = page.evaluate("[document.documentElement.scrollWidth, innerWidth]")
     return [f"{wide} px wide on a screen of {width}"] if wide > width else []
 
 
 def wrong(page: Page, what: str = "") -> list[str]:
-    """Both, of a page that the lines call `what`."""
+    """Return the page's width and axe problems, each prefixed with `what`."""
     return [f"{what} {one}".strip() for one in too_wide(page) + violations(page)]

@@ -1,7 +1,6 @@
-"""A database in which a year was played up to an open residents' vote: once per run, copied for each test.
+"""A template database with the demo year simulated up to an open vote, built once per run.
 
-Played on SQLite through the pages; on PostgreSQL the same rows are copied in. It stands at the newest
-migration, so that `serve` takes it as it is.
+It is simulated on SQLite and copied to PostgreSQL, and is stamped with the newest migration so `serve` accepts it.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ ROUND = "FT-LH-2026-R1"
 
 
 def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
-    """A fresh database with the open vote; its keys and files come into `home`."""
+    """Return the URL of a fresh database with the open vote, copying its keys and files into `home`."""
     played = databases.fresh("sqlite", "ballot", partial(play, folder))
     shutil.copytree(_home(folder), home, dirs_exist_ok=True)
     if kind != "sqlite":
@@ -32,12 +31,12 @@ def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
 
 
 def opened(folder: Path) -> datetime:
-    """An instant after the vote was opened, with days to go."""
+    """Return the template's current time, ten hours after the vote opened."""
     return datetime.fromisoformat((folder / "ballot-opened").read_text())
 
 
 def stamp(url: str) -> None:
-    """Say that a database made from the models stands at the newest migration."""
+    """Stamp a database created from the models with the newest migration."""
     from alembic import command
 
     from micro_projects.ops import migrations
@@ -50,7 +49,7 @@ def stamp(url: str) -> None:
 
 
 def play(folder: Path, url: str) -> None:
-    """Ten hours after the opening minute, in the empty database at `url`."""
+    """Fill the empty database at `url` with the year up to ten hours after the vote opened."""
     at = take(folder, url, _home(folder))
     with continued(_home(folder), url, at) as stage:
         stage.go(at + timedelta(hours=10))
@@ -58,7 +57,7 @@ def play(folder: Path, url: str) -> None:
 
 
 def take(folder: Path, url: str, home: Path) -> datetime:
-    """Bring the year up to the opening minute into `url` and `home`; when that is."""
+    """Copy the state at the opening of the vote into `url` and `home`, and return its time."""
     databases = Databases(folder)
     played = opening(databases, folder)
     shutil.copyfile(played.removeprefix("sqlite:///"), url.removeprefix("sqlite:///"))
@@ -68,12 +67,12 @@ def take(folder: Path, url: str, home: Path) -> datetime:
 
 
 def opening(databases: Databases, folder: Path) -> str:
-    """A fresh SQLite database in which the year was played until residents may vote."""
+    """Return the URL of a fresh SQLite database simulated up to the opening of the vote."""
     return databases.fresh("sqlite", "voting-opens", partial(_play, folder))
 
 
 def _play(folder: Path, url: str) -> None:
-    """Found the district in the empty database at `url` and play its year; its stations are kept on the way."""
+    """Set up the district at `url` and simulate it until the vote opens, saving each stage on the way."""
     from micro_projects.demo.resolving import state_of
     from micro_projects.demo.year import Year
     from support import stations
@@ -89,4 +88,5 @@ def _play(folder: Path, url: str) -> None:
 
 
 def _home(folder: Path) -> Path:
+    """Return the template's data folder within the run's folder."""
     return folder / "ballot-home"

@@ -1,4 +1,4 @@
-"""Every act that any test makes belongs to a subject or a place, or is known to belong to neither."""
+"""Check that every audit entry has a subject or area, unless it is listed as having neither."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Any
 
 
 def watch() -> None:
-    """Look at every row this process makes for the journal from now on, however it is inserted."""
+    """Patch the audit trail in this process to fail on an entry that an auditor could not find."""
     from micro_projects.community.journal import actions as journal
     from micro_projects.community.journal.belonging import ALONE
     from micro_projects.supervision.audits.acts.words import WORDS
@@ -14,9 +14,10 @@ def watch() -> None:
     make = journal._row
 
     def looked_at(*given: Any) -> dict[str, Any]:
+        """Build an audit row and assert that it has a subject or area."""
         row = make(*given)
         somewhere = row["about_id"] is not None or row["place_id"] is not None or row["act"] in ALONE
-        assert somewhere or row["act"] not in WORDS, (  # tests make up acts of their own
+        assert somewhere or row["act"] not in WORDS, (  # tests invent their own actions
             f"an auditor cannot find {row['act']} {row['facts']}: "
             "give it its subject, or place=… (community/journal/belonging.py)"
         )

@@ -1,4 +1,4 @@
-"""A worker who hangs every sheet the moment it is posted, so that a test about something else need not."""
+"""Automatically report notices as posted on paper, for tests about something else."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ BOARD = "社区公告栏"
 
 
 def hang(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
-    """The row a posting report leaves; an unreported sheet makes the period longer."""
+    """Insert a posting report for a timed notice; without one, its period would be extended."""
     worker = db.session.scalar(select(Person.id).order_by(Person.id).limit(1))
     if worker is not None and notice.ends_at is not None:
         db.session.add(PostingReport(notice_id=notice.id, by_id=worker, at=now, board=BOARD, file_id=None))
@@ -30,7 +30,7 @@ HANG = disclosure_hooks.notice_posted.bind(hang)
 
 @contextmanager
 def at_once() -> Iterator[None]:
-    """While this lasts every sheet is hung."""
+    """Report every notice as posted on paper during the block."""
     before = HANG.hook.functions
     HANG.hook.functions = dict(before)
     HANG.register()
@@ -41,5 +41,5 @@ def at_once() -> Iterator[None]:
 
 
 def hung() -> bool:
-    """Whether it does."""
+    """Return whether automatic posting reports are active."""
     return hang in HANG.hook.functions.get(HANG.kind, ())

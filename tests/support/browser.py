@@ -1,4 +1,4 @@
-"""A real Chromium on a real server. Each test has an empty profile; nothing outside this machine is reached."""
+"""Fixtures for Chromium against a local server. Each test gets an empty profile."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from playwright.sync_api import Browser, ConsoleMessage, Page, Request
 
 NAMES = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")
-"""The first opens a page at a third of the cost: it has no window to draw."""
+"""Executables in order of preference; the headless shell is about three times faster."""
 MAC = Path("/Applications/Google Chrome.app/Contents/MacOS/Google Chrome")
 ARGUMENTS = [
     "--headless",
@@ -50,11 +50,11 @@ const whole = window.FormData;
 window.FormData = function (form, ...more) { if (more.length) throw new TypeError("one argument"); return new whole(form); };
 Object.defineProperty(SubmitEvent.prototype, "submitter", { get: () => undefined });
 """
-"""A browser of 2020: without what came to Safari and web views in 2022 and later."""
+"""JavaScript that simulates a 2020 browser by removing newer APIs."""
 
 
 def chromium() -> str | None:
-    """Where a Chromium is; None when this machine has none."""
+    """Return the path of a Chromium executable, or None."""
     found = next(filter(None, map(shutil.which, NAMES)), None)
     return found or (str(MAC) if MAC.exists() else None)
 
@@ -82,7 +82,7 @@ def listening() -> Iterator[socket.socket]:
 
 @pytest.fixture
 def live_server(app: Flask, listening: socket.socket) -> Iterator[str]:
-    """The application served over HTTP by threads of this process; its address, without a slash at the end."""
+    """Serve the application from threads of this process and yield its base URL, without a trailing slash."""
     from werkzeug.serving import make_server
 
     server = make_server("127.0.0.1", 0, app, threaded=True, fd=listening.fileno())
@@ -110,11 +110,13 @@ def page(browser: Browser, live_server: str) -> Iterator[Page]:
     faults: list[str] = []
 
     def said(message: ConsoleMessage) -> None:
-        # Chromium reports each 4xx as an error too: a refusal is an answer, and the test asks for it.
+        """Record a console error as a fault."""
+        # Chromium also logs each 4xx response, which tests provoke on purpose.
         if message.type == "error" and "Failed to load resource" not in message.text:
             faults.append(message.text)
 
     def asked(request: Request) -> None:
+        """Record a request to any host but loopback as a fault."""
         if urlsplit(request.url).hostname not in ("127.0.0.1", None):
             faults.append(f"the page reached for {request.url}")
 

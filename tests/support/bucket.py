@@ -1,4 +1,4 @@
-"""S3-compatible storage by somebody else: SeaweedFS on loopback, with a bucket and a key of its own."""
+"""A local SeaweedFS server for testing S3-compatible storage."""
 
 from __future__ import annotations
 
@@ -22,18 +22,18 @@ PATIENCE = 120
 
 
 def program() -> str | None:
-    """SeaweedFS's only program; None when this machine has none."""
+    """Return the path of the SeaweedFS executable, or None."""
     return shutil.which("weed")
 
 
 class Storage:
-    """A running server; `environment` is how the settings name a place in its bucket."""
+    """A running S3 test server."""
 
     def __init__(self, port: int) -> None:
         self.server = f"127.0.0.1:{port}"
 
     def environment(self, prefix: str) -> dict[str, str]:
-        """For an installation that keeps its files below `prefix`."""
+        """Return the environment variables that store an installation's files under `prefix`."""
         return {
             "MICRO_PROJECTS_STORAGE_URL": f"s3://{NAME}/{prefix}",
             "MICRO_PROJECTS_STORAGE_ENDPOINT": f"http://{self.server}",
@@ -42,7 +42,7 @@ class Storage:
         }
 
     def client(self) -> Minio:
-        """For what an operator does by hand."""
+        """Return an S3 client for direct access to the server."""
         once = PoolManager(retries=False, timeout=30)
         return Minio(
             self.server, access_key=KEY, secret_key=SECRET, secure=False, region="us-east-1", http_client=once
@@ -51,7 +51,7 @@ class Storage:
 
 @contextmanager
 def running(folder: Path) -> Iterator[Storage]:
-    """Start it; its first volume takes it ten seconds, whatever the machine."""
+    """Run a SeaweedFS server in `folder` during the block. Its first volume takes about ten seconds."""
     identity = {"name": KEY, "credentials": [{"accessKey": KEY, "secretKey": SECRET}], "actions": ["Admin"]}
     (folder / "s3.json").write_text(json.dumps({"identities": [identity]}))
     with ExitStack() as held:
@@ -79,6 +79,7 @@ def running(folder: Path) -> Iterator[Storage]:
 
 
 def _wait(made: Storage, server: subprocess.Popen[bytes], folder: Path) -> None:
+    """Wait until the server accepts requests and create the bucket; raise `RuntimeError` on timeout."""
     client, until = made.client(), time.monotonic() + PATIENCE
     while server.poll() is None and time.monotonic() < until:
         try:

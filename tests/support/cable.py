@@ -1,4 +1,4 @@
-"""A wire to PostgreSQL on 127.0.0.1 that goes dead at a chosen moment."""
+"""A loopback TCP proxy to PostgreSQL that drops the connection at a chosen commit."""
 
 from __future__ import annotations
 
@@ -10,16 +10,16 @@ COMMIT = b"COMMIT\x00"
 
 
 class Cable:
-    """Carries every connection to the server's socket. What happens at the next COMMIT is written in `at_commit`:
+    """A proxy to PostgreSQL's socket that cuts the next COMMIT according to `at_commit`.
 
-    ``unsent``: it never arrives; ``unanswered``: it arrives, its answer does not. Either way the connection is closed.
+    ``unsent``: the server never gets it. ``unanswered``: the server commits but its reply is lost.
     """
 
     def __init__(self, server: Path) -> None:
         self.server = server
         self.at_commit = ""
         self.then_down = False
-        """After that the server cannot be reached any more, until this is taken back."""
+        """Whether the server stays unreachable after the cut, until `down` is reset."""
         self.down = False
         self.ends: list[socket.socket] = []
         self.listening = socket.create_server(("127.0.0.1", 0))
@@ -27,17 +27,18 @@ class Cable:
         threading.Thread(target=self._accept, daemon=True).start()
 
     def url(self, database: str) -> str:
-        """What DATABASE_URL says for a database at its other end."""
+        """Return the database URL that goes through this proxy."""
         return f"postgresql+psycopg://tests@127.0.0.1:{self.port}/{database}"
 
     def close(self) -> None:
-        """Take it away."""
+        """Stop listening and close all connections."""
         self.listening.shutdown(socket.SHUT_RDWR)
         self.listening.close()
         for end in self.ends:
             _cut(end)
 
     def _accept(self) -> None:
+        """Accept clients and start two relay threads for each; drop them while `down` is set."""
         while True:
             try:
                 near, _ = self.listening.accept()
@@ -56,12 +57,13 @@ class Cable:
             threading.Thread(target=self._answer, args=(near, far, heard), daemon=True).start()
 
     def _ask(self, near: socket.socket, far: socket.socket, heard: threading.Event) -> None:
+        """Relay client data to the server, cutting the connection at a COMMIT if `at_commit` is set."""
         while data := _read(near):
             if self.at_commit and data.endswith(COMMIT):
                 how, self.at_commit, self.down = self.at_commit, "", self.then_down
                 heard.clear()
                 if how == "unanswered" and _sent(far, data):
-                    return  # the answer ends it
+                    return  # `_answer` closes it when the reply arrives
                 break
             if not _sent(far, data):
                 break
@@ -69,6 +71,7 @@ class Cable:
         _cut(far)
 
     def _answer(self, near: socket.socket, far: socket.socket, heard: threading.Event) -> None:
+        """Relay server data to the client until `heard` is cleared, then close both sockets."""
         while (data := _read(far)) and heard.is_set() and _sent(near, data):
             pass
         _cut(near)
@@ -76,6 +79,7 @@ class Cable:
 
 
 def _read(end: socket.socket) -> bytes:
+    """Receive data from a socket; return empty bytes if it is closed or fails."""
     try:
         return end.recv(65536)
     except OSError:
@@ -83,6 +87,7 @@ def _read(end: socket.socket) -> bytes:
 
 
 def _sent(end: socket.socket, data: bytes) -> bool:
+    """Send all data on a socket and return whether that succeeded."""
     try:
         end.sendall(data)
     except OSError:
@@ -91,8 +96,9 @@ def _sent(end: socket.socket, data: bytes) -> bool:
 
 
 def _cut(end: socket.socket) -> None:
+    """Shut down and close a socket, ignoring errors from the shutdown."""
     try:
         end.shutdown(socket.SHUT_RDWR)
     except OSError:
-        pass  # the other side was first
+        pass  # already closed by the peer
     end.close()

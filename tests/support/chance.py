@@ -1,4 +1,4 @@
-"""Chance that falls the same way whoever makes a state: one that is made again equals the one that was kept."""
+"""Deterministic randomness, so that a rebuilt test state equals the cached one."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from contextlib import contextmanager
 
 @contextmanager
 def of(name: str) -> Iterator[None]:
-    """While this lasts what the program takes from the system's chance is told by `name` alone."""
+    """Replace `os.urandom` with a generator seeded by `name` during the block."""
     before = os.urandom
     os.urandom = random._urandom = random.Random(name).randbytes  # type: ignore[attr-defined]
     try:

@@ -1,4 +1,4 @@
-"""A client that behaves as a browser does, and looks at every page it is given."""
+"""A Flask test client that behaves like a browser and checks every page."""
 
 from __future__ import annotations
 
@@ -17,11 +17,9 @@ _CSRF = "0123456789abcdef0123456789abcdef01234567"
 
 
 class Client(FlaskClient):
-    """Requests run outside the test's own context, carry the form's token, and answers are inspected.
+    """A test client that adds CSRF tokens, checks HTML responses and confirms publication previews.
 
-    `form_token = False` posts without the token; `inspect = False` takes pages as they come. Where a page first
-    shows what would be published, its button is pressed; `confirms = False` stays on it. `browser = False` posts as
-    a program does.
+    Set `form_token`, `inspect` or `confirms` to False to turn each off, and `browser` to post like an API client.
     """
 
     form_token = True
@@ -30,7 +28,10 @@ class Client(FlaskClient):
     browser = True
 
     def open(self, *args: Any, **kwargs: Any) -> Any:
-        """One request. What the test itself has read is forgotten, so that it reads what the request wrote."""
+        """Send a request in its own context and check the response.
+
+        Rolls back the test's session so it sees new data.
+        """
         settings = self.application.extensions["settings"]
         if args and isinstance(args[0], str) and not args[0].startswith("http"):
             kwargs.setdefault("base_url", settings.base_url)
@@ -48,7 +49,7 @@ class Client(FlaskClient):
         return response
 
     def post(self, *args: Any, **kwargs: Any) -> Any:
-        """POST a form as a page of ours would."""
+        """POST a form with a CSRF token, confirming any publication preview."""
         data = kwargs.get("data")
         if self.form_token and "json" not in kwargs and (data is None or isinstance(data, dict)):
             kwargs["data"] = {"csrf_token": self._token(kwargs.get("base_url")), **(data or {})}
@@ -61,13 +62,14 @@ class Client(FlaskClient):
         return response if shown is None else super().post(shown.action, data=shown.values)
 
     def _shown(self, response: Any) -> Any:
-        """The form under what would be published, when that is what the page shows."""
+        """Return the confirmation form if the response is a publication preview, otherwise None."""
         if response.mimetype != "text/html" or f'name="{SEEN}"' not in response.get_data(as_text=True):
             return None
         page = Page(response.request.url, response.status_code, response.get_data(as_text=True))
         return next(form for form in page.forms if SEEN in form.offered)
 
     def _token(self, base_url: str | None) -> str:
+        """Return a valid CSRF token for the client's session."""
         app = self.application
         with self.session_transaction(base_url=base_url or app.extensions["settings"].base_url) as session:
             raw = session.setdefault("csrf_token", _CSRF)
@@ -75,6 +77,7 @@ class Client(FlaskClient):
 
 
 def _forget() -> None:
+    """Roll back the test's database session, if there is an application context."""
     if has_app_context():
         from micro_projects.extensions import db
 

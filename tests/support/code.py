@@ -1,4 +1,4 @@
-"""The project's own files, for rules about the code itself."""
+"""Helpers for tests that inspect the project's source files."""
 
 from __future__ import annotations
 
@@ -14,7 +14,9 @@ NOT_OURS = {"vendor", "fonts", "__pycache__"}
 
 
 def files(*suffixes: str, under: tuple[str, ...] = OURS) -> Iterator[Path]:
-    """Files of ours with one of `suffixes`, relative to the root, those at the top included."""
+    """Yield the relative paths of project files with one of `suffixes`, at the top level and in the folders
+    `under`.
+    """
     for path in sorted(ROOT.glob("*")):
         if path.is_file() and path.suffix in suffixes:
             yield path.relative_to(ROOT)
@@ -27,18 +29,18 @@ def files(*suffixes: str, under: tuple[str, ...] = OURS) -> Iterator[Path]:
 
 @cache
 def parsed(path: Path) -> ast.Module:
-    """A file of ours, parsed once for all tests of a process; `path` is relative to the root."""
+    """Return the cached syntax tree of a project file, given relative to the root."""
     return ast.parse((ROOT / path).read_text())
 
 
 @cache
 def nodes(path: Path) -> tuple[ast.AST, ...]:
-    """Every node of a file of ours, walked once."""
+    """Return all syntax tree nodes of a project file, cached."""
     return tuple(ast.walk(parsed(path)))
 
 
 def functions(within: ast.AST) -> Iterator[ast.FunctionDef | ast.AsyncFunctionDef]:
-    """Every function in it, methods and inner ones too: only statements are walked, no expression holds one."""
+    """Yield every function definition under a node, including methods and nested functions."""
     for node in ast.iter_child_nodes(within):
         if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
             yield node
@@ -48,7 +50,7 @@ def functions(within: ast.AST) -> Iterator[ast.FunctionDef | ast.AsyncFunctionDe
 
 @cache
 def tracked() -> list[Path]:
-    """Every file under version control, or about to be; nothing where there is no git."""
+    """Return all tracked and unignored files; empty without git."""
     listed = subprocess.run(
         ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
         cwd=ROOT,

@@ -1,4 +1,4 @@
-"""Small random rounds of every rule, form, tie rule and parameter, and what a recount of a changed one says."""
+"""Hypothesis strategies for small voting rounds, and helpers to recount modified ones."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ TIED_TWICE = RoundData(
 
 @st.composite
 def rounds(draw: st.DrawFn, rules: tuple[str, ...]) -> Case:
-    """Small rounds full of ties: every form, tie rule and parameter, with and without groups and overshoot."""
+    """Draw a small round with many ties, as (data, rule, ties), covering every ballot form and parameter."""
     names = draw(st.permutations(NAMES[: draw(st.integers(2, 6))]))
     unit = draw(st.sampled_from([Fraction(1), Fraction(1, 4)]))
     costs = st.integers(1, 8).map(lambda n: plain(n * unit))
@@ -55,16 +55,16 @@ def rounds(draw: st.DrawFn, rules: tuple[str, ...]) -> Case:
 
 
 def plain(value: Fraction) -> Number:
-    """Whole where it is."""
+    """Return a fraction as an `int` if it is a whole number."""
     return value.numerator if value.denominator == 1 else value
 
 
 def one_by_one(data: RoundData) -> list[Ballot]:
-    """Every ballot for itself."""
+    """Expand a round's grouped ballots into one ballot per voter."""
     return [ballot for ballot, times in data.ballots for _ in range(times)]
 
 
 def at_cost(case: Case, project: str, cost: Number) -> bool:
-    """Count everything again with another cost."""
+    """Return whether `project` wins when the round is recounted with it at `cost`."""
     projects = tuple(replace(p, cost=cost) if p.id == project else p for p in case[0].projects)
     return project in count(replace(case[0], projects=projects), *case[1:]).winners

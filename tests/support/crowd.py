@@ -1,4 +1,4 @@
-"""Many people at once: threads that start on one signal, and processes of such threads."""
+"""Run work concurrently in threads or processes that start together."""
 
 from __future__ import annotations
 
@@ -10,14 +10,15 @@ from typing import Any
 from flask import Flask
 
 PATIENCE = 600
-"""Seconds after which somebody is stuck: far more than a busy machine needs."""
+"""Timeout in seconds, generous enough for a busy host."""
 Work = Callable[[], Any]
 
 
 def at_once(app: Flask, works: Sequence[Work]) -> list[Any]:
-    """Run each in a thread and app context of its own, all on one signal; what each returned, or its exception.
+    """Run each function simultaneously in its own thread and app context; return their results or exceptions in
+    order.
 
-    Needs an app context, whose session forgets what it has read.
+    Needs an app context, whose session is expired afterwards.
     """
     from micro_projects.extensions import db
 
@@ -25,6 +26,7 @@ def at_once(app: Flask, works: Sequence[Work]) -> list[Any]:
     answers: list[Any] = [None] * len(works)
 
     def run(n: int) -> None:
+        """Wait for the barrier, run function `n` and store its result or exception."""
         with app.app_context():
             try:
                 signal.wait(PATIENCE)
@@ -45,9 +47,9 @@ def at_once(app: Flask, works: Sequence[Work]) -> list[Any]:
 
 
 def in_processes(app: Flask, works: Sequence[Sequence[Work]]) -> list[Any]:
-    """Run each sequence in a process of its own, its works at once; what all returned, in no order.
+    """Run each group of functions concurrently in its own process; return all results, unordered.
 
-    Values must be plain; an exception comes back as its text.
+    Results must be picklable; an exception is returned as its `repr`.
     """
     from micro_projects.extensions import db
 
@@ -57,6 +59,7 @@ def in_processes(app: Flask, works: Sequence[Sequence[Work]]) -> list[Any]:
     signal, answers = fork.Barrier(len(works)), fork.Queue()
 
     def run(mine: Sequence[Work]) -> None:
+        """Wait for the barrier, run this process's functions and queue their results."""
         signal.wait(PATIENCE)
         for answer in at_once(app, mine):
             answers.put(f"{answer!r}" if isinstance(answer, Exception) else answer)
@@ -72,7 +75,7 @@ def in_processes(app: Flask, works: Sequence[Sequence[Work]]) -> list[Any]:
 
 
 def codes(answers: Sequence[Any]) -> list[str]:
-    """What each came to: ``done``, or the refusal's code; a fault is none."""
+    """Map each result to ``done`` or its `Refused` code; fail on any other exception."""
     from micro_projects.kernel.refusal import Refused
 
     faults = [a for a in answers if isinstance(a, Exception) and not isinstance(a, Refused)]
@@ -81,7 +84,7 @@ def codes(answers: Sequence[Any]) -> list[str]:
 
 
 def forget() -> None:
-    """What this context has read is read again, and its connection is given back."""
+    """Roll back and expire the current database session."""
     from micro_projects.extensions import db
 
     db.session.rollback()

@@ -22,17 +22,17 @@ from support import postgres, rundir, warm
 
 KINDS = ("sqlite", "postgres")
 _COUNT = itertools.count(1)
-"""No name comes twice in a process: what the application keeps in memory, it keeps by the database's address."""
+"""Names are never reused in a process, because the application's caches are keyed by database URL."""
 BESIDE = ("", "-wal", "-shm", ".queue", ".moved")
-"""What lies there of a SQLite database, after its name."""
+"""Suffixes of the files that belong to a SQLite database."""
 _FREE: dict[Path, list[warm.Slot]] = defaultdict(list)
-"""By the run's folder."""
+"""Reusable slots, by run folder."""
 Fill = Callable[[str], None]
 """Given the URL of a database with tables and no rows, puts rows in."""
 
 
 def make_tables(url: str) -> None:
-    """Every table and trigger, in an empty database."""
+    """Create all tables and triggers in an empty database."""
     from micro_projects.ops.schema import create_all
 
     engine = create_engine(url, poolclass=NullPool)
@@ -41,7 +41,7 @@ def make_tables(url: str) -> None:
 
 
 def _version(database: Path) -> bytes:
-    """How often the tables of a SQLite file were changed: it stands in its header."""
+    """Return the schema change counter from a SQLite file's header."""
     with database.open("rb", buffering=0) as file:
         return file.read(44)[40:]
 
@@ -53,12 +53,12 @@ class Databases:
         self.folder = folder
         self._made: list[tuple[str, str]] = []
         self.origins: dict[str, str] = {}
-        """What each of them was made from, by its URL."""
+        """The template of each database, by URL."""
 
     def fresh(self, kind: str, template: str = "empty", fill: Fill | None = None) -> str:
-        """The URL of a new database like `template`, which `fill` fills the first time anybody asks for it.
+        """Return the URL of a new copy of `template`, which `fill` builds on first use.
 
-        `empty` has tables and no rows. Any other name needs its `fill`, and the same one everywhere.
+        `empty` has tables and no rows. Any other name must always be given the same `fill`.
         """
         source = self._template(kind, template, fill)
         name = f"t{os.getpid()}_{next(_COUNT)}"
@@ -70,14 +70,14 @@ class Databases:
         return self._url(kind, name)
 
     def bare(self, kind: str) -> str:
-        """The URL of a new database without a single table: for migrations."""
+        """Return the URL of a new database without tables, for migration tests."""
         name = f"t{os.getpid()}_{next(_COUNT)}"
         self._create(kind, name)
         self._made.append((kind, name))
         return self._url(kind, name)
 
     def keep(self, url: str) -> str:
-        """A copy of one of these databases as it stands, for `bring_back`; nobody may be connected to it."""
+        """Copy a database for `bring_back` and return the copy's name. It must have no open connections."""
         kind, name = self._of(url)
         kept = f"{name}_{next(_COUNT)}"
         if kind == "sqlite":
@@ -87,7 +87,7 @@ class Databases:
         return kept
 
     def keep_as(self, url: str, kept: str) -> bool:
-        """Keep a copy for the whole run, for `bring_back`; False when somebody is connected and nothing is kept."""
+        """Copy a database under the name `kept` for the rest of the run; return False if a connection prevents it."""
         kind, name = self._of(url)
         if kind == "sqlite" and not self._fold_wal(self._file(name)):
             return False
@@ -96,28 +96,30 @@ class Databases:
         return True
 
     def forget(self, kept: str) -> None:
-        """Take away what `keep_as` kept."""
+        """Drop a copy made by `keep_as`."""
         self._drop("sqlite" if self._file(kept).exists() else "postgres", kept)
 
     def bring_back(self, url: str, kept: str) -> None:
-        """The database is again what it was at `keep`; nobody may be connected to it."""
+        """Restore the database at `url` from the copy `kept`. It must have no open connections."""
         kind, name = self._of(url)
         if not self._slot(name):
             self._drop(kind, name)
         self._copy(kind, kept, name)
 
     def _of(self, url: str) -> tuple[str, str]:
+        """Return (kind, name) of the database at `url`."""
         return next((kind, name) for kind, name in self._made if self._url(kind, name) == url)
 
     def drop_all(self) -> None:
-        """Take away what this worker made and nobody needs any more."""
+        """Drop all databases that this object created."""
         for kind, name in self._made:
             self._drop(kind, name)
         self._made.clear()
 
-    # -- templates ---------------------------------------------------------------------------------
+    # Templates
 
     def _template(self, kind: str, template: str, fill: Fill | None) -> str:
+        """Return the name of a template database, building it under a lock on first use."""
         name = f"template_{template}"
         with rundir.turn(self.folder, f"{kind}-{name}"):
             done = self.folder / f"{kind}-{name}.done"
@@ -128,10 +130,11 @@ class Databases:
         return name
 
     def _make(self, kind: str, name: str, template: str, fill: Fill | None) -> None:
+        """Build a template database: create its tables, or copy the empty template and call `fill`."""
         if template == "empty":
             if (
                 kind == "postgres"
-            ):  # keys it adds later are left out of whatever tables this process makes afterwards
+            ):  # SQLite first: creating PostgreSQL tables omits deferred foreign keys from later DDL
                 self._template("sqlite", "empty", None)
             self._create(kind, name)
             make_tables(self._url(kind, name))
@@ -142,18 +145,21 @@ class Databases:
         if kind == "sqlite":
             self._fold_wal(self._file(name))
 
-    # -- the two kinds -----------------------------------------------------------------------------
+    # SQLite and PostgreSQL operations
 
     def _url(self, kind: str, name: str) -> str:
+        """Return the URL of the named database, starting PostgreSQL if needed."""
         if kind == "sqlite":
             return f"sqlite:///{self._file(name)}"
         return postgres.url(postgres.start(self.folder), name)
 
     def _create(self, kind: str, name: str) -> None:
+        """Create an empty PostgreSQL database; SQLite needs no such step."""
         if kind == "postgres":
             self._say("CREATE DATABASE {}", name)
 
     def _copy(self, kind: str, source: str, name: str) -> None:
+        """Copy the database `source` to `name`."""
         if slot := self._slot(name):
             usual = _version(self._file("template_empty"))
             slot.fill(self._file(source), usual if _version(self._file(source)) == usual else b"")
@@ -163,6 +169,7 @@ class Databases:
             self._say("CREATE DATABASE {} TEMPLATE {}", name, source, since_15=" STRATEGY file_copy")
 
     def _drop(self, kind: str, name: str) -> None:
+        """Delete the named database, recycling its slot if possible."""
         if slot := self._slot(name):
             (self.folder / name).unlink()
             if slot.emptied():
@@ -174,13 +181,16 @@ class Databases:
             self._say("DROP DATABASE IF EXISTS {} WITH (FORCE)", name)
 
     def _file(self, name: str) -> Path:
+        """Return the path of the named SQLite database."""
         slot = self.folder / name
         return slot / warm.FILE if slot.is_symlink() else self.folder / f"{name}.sqlite3"
 
     def _slot(self, name: str) -> warm.Slot | None:
+        """Return the connection-reuse slot of the named database, or None."""
         return warm.of(str(self._file(name)))
 
     def _free_slot(self) -> warm.Slot:
+        """Return a reusable empty slot, or a new one."""
         free = _FREE[self.folder]
         while free:
             if (slot := free.pop()).emptied():
@@ -189,7 +199,7 @@ class Databases:
 
     @staticmethod
     def _fold_wal(path: Path) -> bool:
-        """Bring everything into the one file that is copied; whether nobody kept us from it."""
+        """Checkpoint a SQLite write-ahead log into the main file; return False if it is busy."""
         if not (log := Path(f"{path}-wal")).exists() or not log.stat().st_size:
             return True
         connection = sqlite3.connect(path, timeout=0.5)
@@ -198,6 +208,9 @@ class Databases:
         return not busy
 
     def _say(self, statement: str, *names: str, since_15: str = "") -> None:
+        """Execute a PostgreSQL admin statement with `names` as identifiers, appending `since_15` on version 15 or
+        later.
+        """
         with postgres.connect(postgres.start(self.folder)) as connection:
             whole = statement + (since_15 if connection.info.server_version >= 150000 else "")
             connection.execute(sql.SQL(whole).format(*map(sql.Identifier, names)))

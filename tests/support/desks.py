@@ -1,4 +1,4 @@
-"""Somebody's desk as its page shows it."""
+"""Read a user's task list as its page shows it."""
 
 from flask import current_app
 
@@ -6,7 +6,7 @@ from micro_projects.front import desks
 
 
 def desk_lines(actor, now, words):
-    """The lines with these words, own work and what waits for others (`waits`)."""
+    """Return the actor's task list lines containing `words`; ``waits`` marks those waiting for others."""
     with current_app.test_request_context():
         shown = desks.desk(actor, now)
     every = [line | {"waits": part == "others"} for part in ("lines", "others") for line in shown[part]]

@@ -1,9 +1,7 @@
-"""Every disclosure the application makes in any test keeps to its schema: facts and manifest are looked at as written.
+"""Validate every public log entry that the application writes in tests against its JSON schema.
 
-What a test discloses by its own call, to have something on a page, is its own business and counts for nothing.
-
-Which kinds were made is noted in the run's folder; when the whole suite has run, a kind that no test ever made is a
-failure (`never_made`).
+Entries that a test writes directly are exempt. The kinds seen are recorded in the run's folder, so that a full run
+fails if one is never written (`never_made`).
 """
 
 from __future__ import annotations
@@ -25,13 +23,13 @@ FORMS = ("entry", "machine-form", "manifest")
 
 @lru_cache
 def validator(name: str) -> Draft202012Validator:
-    """The validator of a schema file, formats checked as well."""
+    """Return the validator for a schema in docs/schemas, with format checks."""
     schema = json.loads((SCHEMAS / f"{name}.json").read_text())
     return Draft202012Validator(schema, validate_formats=True)
 
 
 def faults(name: str, value: Any) -> list[str]:
-    """What is wrong with a value, a line each."""
+    """Return a line for each violation of schema `name` by `value`."""
     return [
         f"{name}: {'/'.join(map(str, fault.instance_path))}: {fault.message[:300]}"
         for fault in validator(name).iter_errors(value)
@@ -39,13 +37,14 @@ def faults(name: str, value: Any) -> list[str]:
 
 
 def watch(folder: Path) -> None:
-    """Look at every entry this process writes to a log from now on."""
+    """Patch log writing in this process to validate each entry and record its kind."""
     from micro_projects.disclosure.log import disclosing
 
     noted: set[str] = set()
     write = disclosing._write
 
     def looked_at(row: Any, salted: Any) -> None:
+        """Validate a log entry and record its kind, then write it."""
         if not _made_up():
             if row.kind not in noted:
                 noted.add(row.kind)
@@ -59,21 +58,21 @@ def watch(folder: Path) -> None:
             assert not wrong, "\n".join(wrong)
         write(row, salted)
 
-    disclosing._write = looked_at  # every entry comes by here, however its rows are inserted
+    disclosing._write = looked_at  # every entry passes through here
 
 
 def only_made_up() -> None:
-    """Whatever this process writes from now on is the test's own business."""
+    """Exempt all further log entries of this process from validation."""
     _ALL.append(True)
 
 
 _ALL: list[bool] = []
 OF_TESTS = ("notice_test", "tie2")
-"""Purposes of lots that only tests draw."""
+"""Purposes of random draws that only tests use."""
 
 
 def _made_up() -> bool:
-    """Whether a test itself called `disclose` or `post_notice`."""
+    """Return whether the current log entry was written directly by test code."""
     if _ALL:
         return True
     frame = sys._getframe(1)
@@ -85,7 +84,7 @@ def _made_up() -> bool:
 
 
 def never_made(folder: Path) -> set[str]:
-    """The kinds that no test of this run made."""
+    """Return the log entry kinds that no test in this run wrote."""
     from micro_projects.kernel.disclosure import disclosure_kinds
     from micro_projects.registry import modules
 

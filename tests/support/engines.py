@@ -1,4 +1,4 @@
-"""What SQLAlchemy learns in one test it knows in the next."""
+"""Share SQLAlchemy's compiled statement cache between tests."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ _FIRST: dict[str, Engine] = {}
 
 
 def share_compiled(engine: Engine) -> None:
-    """Statements compiled for one test's engine serve the next one's; compiling was half of a test's time.
+    """Make an engine use the dialect and compiled cache of the first engine of its kind.
 
-    They are kept per dialect object, and each new engine has its own: it is given the first one's.
+    Compiling statements took half of a test's time, and the cache is keyed by dialect object.
     """
     if (
         engine.dialect.name not in _FIRST

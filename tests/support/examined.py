@@ -1,4 +1,4 @@
-"""What doctor finds in a test's data: `doctor.examine` stops before the data where no migration made the tables."""
+"""Run the data checks directly, since `doctor.examine` skips them on a database not created by migrations."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 
 SHORT_CUTS = ("without a motion of the council", "has no printed sheet", "lacks the holidays")
-"""What it rightly says of stories that skip sessions, printing and the next year's calendar."""
+"""Expected findings for tests that skip sessions, printing or next year's calendar."""
 
 
 def findings() -> list[str]:
-    """Of every package's checks, but for what the makers' short cuts explain."""
+    """Run every package's data checks and return the messages, except those in `SHORT_CUTS`."""
     db.session.rollback()
     sign_due(current_app._get_current_object())
     db.session.rollback()

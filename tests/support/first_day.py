@@ -1,4 +1,4 @@
-"""What an office has on its first day: its own workbooks, with a title, blank cells for "as above" and a totals row."""
+"""Realistic spreadsheets for initial setup, with titles, blank "as above" cells and totals rows."""
 
 from __future__ import annotations
 
@@ -47,14 +47,14 @@ NOTICE = """各省、自治区、直辖市人民政府：现将2026年部分节�
 
 
 def identity(n: int, born: str = "19800101") -> str:
-    """A number that nobody has: its region does not exist; the check character is right."""
+    """Return a fictitious national ID number with a valid check character."""
     body = f"999999{born}{n % 1000:03d}"
     weights = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
     return body + "10X98765432"[sum(int(d) * w for d, w in zip(body, weights, strict=True)) % 11]
 
 
 def staff(offices: Iterable[tuple[str, str]] = OFFICES, first: int = 0) -> list[list[Any]]:
-    """The sheet of an office's people."""
+    """Return the rows of a staff sheet for the given (job title, area) pairs."""
     rows: list[list[Any]] = [["序号", "姓名", "证件号码", "手机", "职务", "所在单位", "任期"]]
     every = [*offices]
     for n, ((title, place), name) in enumerate(
@@ -65,7 +65,7 @@ def staff(offices: Iterable[tuple[str, str]] = OFFICES, first: int = 0) -> list[
 
 
 def council(community: str = "莲花社区", seats: int = SEATS, first: int = 100) -> list[list[Any]]:
-    """The sheet of a council's members, without terms."""
+    """Return the rows of a council members sheet, without terms."""
     rows: list[list[Any]] = [["社区", "姓名", "身份证号", "联系电话", "席位", "工作单位", "是否常务委员"]]
     for n, name in enumerate(names(seats, 600 + first)):
         phone = f"139{first + n:08d}"
@@ -76,7 +76,7 @@ def council(community: str = "莲花社区", seats: int = SEATS, first: int = 10
 
 
 def workbook(sheets: Mapping[str, Sequence[Sequence[Any]]], merged: Mapping[str, str] | None = None) -> bytes:
-    """The file."""
+    """Return an XLSX file with these sheets; `merged` gives a cell range to merge per sheet."""
     book = Workbook()
     book.remove(book.worksheets[0])
     for name, rows in sheets.items():
@@ -91,18 +91,18 @@ def workbook(sheets: Mapping[str, Sequence[Sequence[Any]]], merged: Mapping[str,
 
 
 def office_workbook() -> bytes:
-    """Places, staff and one council."""
+    """Return an XLSX file with areas, staff and one council."""
     sheets = {"辖区": PLACES, "工作人员": staff(), "议事会成员": council()}
     return workbook(sheets, {"辖区": "A1:D1"})
 
 
 def _residents(count: int) -> list[tuple[str, str, str]]:
-    """Name, number, telephone."""
+    """Return (name, ID number, phone) for `count` fictitious residents."""
     return [(name, identity(300 + n, "19700303"), f"137{n:08d}") for n, name in enumerate(names(count, 900))]
 
 
 def roll(count: int = 40) -> bytes:
-    """A community's roll, with a title above and a line for signatures below."""
+    """Return an XLSX resident roll with a title row and a signature line."""
     rows: list[list[Any]] = [
         ["莲花社区居民花名册"],
         ["序号", "姓名", "公民身份号码", "联系电话", "楼栋房号", "所在网格"],
@@ -113,5 +113,5 @@ def roll(count: int = 40) -> bytes:
 
 
 def newcomers(count: int) -> list[dict[str, str]]:
-    """The first residents of that roll, as they say who they are."""
+    """Return the name, ID number and phone of the first `count` residents of `roll`."""
     return [{"name": name, "number": number, "phone": phone} for name, number, phone in _residents(count)]

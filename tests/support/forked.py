@@ -1,7 +1,6 @@
-"""Processes of the program that need no second start: forked from the test's, which has it loaded.
+"""Run application processes by forking the test process, which avoids seconds of start-up.
 
-Starting one anew takes seconds, which a test of what happens when processes die has no use for. That a start from
-nothing works is what the tests of the installed program show.
+Tests of the installed application cover a cold start.
 """
 
 from __future__ import annotations
@@ -15,7 +14,7 @@ from typing import Any
 
 
 class Forked:
-    """`work` in a process of its own, with its settings and its output in files; it is used like a `Popen`."""
+    """A `Popen`-like forked process running `work`. Output goes to `said` or `log`; `leads` starts a new session."""
 
     def __init__(
         self,
@@ -27,6 +26,7 @@ class Forked:
         leads: bool = False,
     ) -> None:
         def run() -> None:
+            """Redirect output, replace the application's environment variables and call `work`."""
             if leads:
                 os.setsid()
             for file, number in ((said or log, 1), (log, 2)):
@@ -44,25 +44,25 @@ class Forked:
         self.pid = self._process.pid
 
     def poll(self) -> int | None:
-        """Its exit code, once it has ended."""
+        """Return the exit code, or None if the process is running."""
         return self._process.exitcode
 
     def wait(self, seconds: float | None = None) -> int | None:
-        """Its exit code; none when it still runs after `seconds`."""
+        """Wait up to `seconds` and return the exit code, or None if the process is still running."""
         self._process.join(seconds)
         return self._process.exitcode
 
     def kill(self) -> None:
-        """At once and without a word."""
+        """Send SIGKILL to the process."""
         self._process.kill()
 
     def terminate(self) -> None:
-        """Ask it to end."""
+        """Send SIGTERM to the process."""
         self._process.terminate()
 
 
 def command(*words: str) -> None:
-    """What `micro-projects WORDS` does."""
+    """Run the `micro-projects` CLI in this process with the given arguments."""
     from micro_projects.cli.main import attach
 
     attach()(words)

@@ -1,4 +1,4 @@
-"""A database in which the demo's district is founded: made once per run, copied for each test."""
+"""A template database with the demo district set up, built once per run."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ PASSWORD = "micro-projects-demo"
 
 
 def fill(folder: Path, url: str) -> None:
-    """Found the district in the empty database at `url`; its keys are kept in `folder`."""
+    """Set up the demo district in the empty database at `url`, storing its keys under `folder`."""
     from conftest import START
 
     from config import from_environment
@@ -39,6 +39,6 @@ def fill(folder: Path, url: str) -> None:
 
 
 def copy_keys(folder: Path, url: str, home: Path) -> None:
-    """Give a test's application the keys of its people and its log."""
+    """Copy the template's encryption and signing keys into a test's data folder."""
     kept = folder / f"founded-{url.split(':')[0].split('+')[0]}" / "keys"
     shutil.copytree(kept, home / "keys", dirs_exist_ok=True)

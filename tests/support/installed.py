@@ -1,4 +1,4 @@
-"""The program as `pip install` leaves it: from a wheel, in an environment and a folder of its own."""
+"""The application installed from a wheel into its own virtual environment."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ class Installed:
         self.program, self.folder = program, folder
         self.environment = {
             **{k: v for k, v in os.environ.items() if not k.startswith(("MICRO_PROJECTS_", "PYTHON"))},
-            "PYTHONPYCACHEPREFIX": sys.pycache_prefix or "",  # what the run compiled of the libraries
+            "PYTHONPYCACHEPREFIX": sys.pycache_prefix or "",  # reuse the run's bytecode cache
             **environment,
         }
 
     def run(self, *words: str, status: int = 0, typed: str = "") -> str:
-        """What a command says."""
+        """Run a CLI command with `typed` as input, assert its exit `status` and return its output."""
         done = subprocess.run(
             [self.program, *words],
             cwd=self.folder,
@@ -42,7 +42,7 @@ class Installed:
         return done.stdout + done.stderr
 
     def served(self) -> Served:
-        """`serve`, not started yet."""
+        """Return a `Served` for the installed application, not yet started."""
         made = Served(self.environment, self.folder / "serve.log")
         made.command, made.folder = (str(self.program),), self.folder
         return made
@@ -50,7 +50,7 @@ class Installed:
 
 @pytest.fixture(scope="session")
 def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The installed command. The wheel is built and installed without a network: its packages are those of the tests."""
+    """Build and install the wheel offline, using the tests' dependencies, and return the command's path."""
     folder = tmp_path_factory.mktemp("installed")
     pip = [sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check", "--no-cache-dir"]
     built = ["wheel", str(ROOT), "--no-deps", "--no-build-isolation", "--no-index", "-w", str(folder)]

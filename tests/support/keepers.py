@@ -1,4 +1,4 @@
-"""Key keepers' way in few lines: take, confirm, and the round opens."""
+"""Test helpers for key trustees: collect and confirm shares so that a round opens."""
 
 from __future__ import annotations
 
@@ -13,12 +13,14 @@ LOGINS = {"moderator": "moderator", "affairs": "affairs", "auditor": "auditor"}
 
 
 def take(story: Story, seat: str, login: str = "") -> Share:
+    """Collect and return the key share of a trustee seat."""
     by = story.actor(login or LOGINS[seat])
     with begin_write() as now:
         return keeper_actions.take(by, story.round, seat, now)
 
 
 def confirm(story: Story, seat: str, share: Share, login: str = "") -> None:
+    """Confirm a trustee's share by entering the positions it is asked for."""
     with begin_write() as now:
         mine = db.session.get_one(KeyShare, (story.round.id, seat))
         typed = [str(share[int(at) - 1] + 1) for at in mine.asked.split()]
@@ -28,7 +30,7 @@ def confirm(story: Story, seat: str, share: Share, login: str = "") -> None:
 
 
 def frozen(story: Story) -> Story:
-    """A frozen round whose key is to be kept by three."""
+    """Advance the story to a frozen round whose key is split between three trustees."""
     story.open_cycle(key_keepers=True)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
     story.freeze()
@@ -36,7 +38,7 @@ def frozen(story: Story) -> Story:
 
 
 def opened(story: Story) -> dict[str, Share]:
-    """All three taken and confirmed; the round is open."""
+    """Collect and confirm all three shares, open the round and return the shares by seat."""
     taken = {seat: take(story, seat) for seat in LOGINS}
     for seat, share in taken.items():
         confirm(story, seat, share)

@@ -1,11 +1,11 @@
-"""States that many tests begin from: whoever is first reaches one by the usual acts, the others copy it.
+"""Cache test states: the first test builds one with real actions, and later tests copy it.
 
     @kept
     def freeze(self) -> Round: …            a maker's method, or a fixture (below `@pytest.fixture`)
 
-A state's name is a hash of the state it was reached from, the maker, its arguments and source, the clock, the
-settings and what the test has patched. Once anybody but a kept maker wrote to the test's database it has no name,
-and makers run for real until the test is over. What a maker patches is not kept: patch outside.
+The cache key hashes the previous state, the maker with its arguments and source, the clock, the settings and the
+test's patches. After any other write to the database, makers run uncached for the rest of the test. Patches made
+inside a maker are not cached: apply them outside.
 """
 
 from __future__ import annotations
@@ -46,18 +46,19 @@ if TYPE_CHECKING:
 P = ParamSpec("P")
 R = TypeVar("R")
 ROOMY = {"sqlite": 3 * 1024**3, "postgresql": 6 * 1024**3}
-"""Free bytes below which a state is kept only in place of unused ones: workers and servers still grow."""
+"""Free bytes below which caching a state first evicts unused ones."""
 UNUSED = 15 * 60
-"""Seconds after which no test can still be about to copy a state: it would have been stopped."""
+"""Seconds without use after which a cached state is safe to evict."""
 WORTH = {"sqlite": 0.05, "postgresql": 0.4}
-"""Seconds of work since the last kept state that make another worth its copy (3 MB, 25 MB); less is done again."""
+"""CPU seconds since the last cached state that justify another copy (3 MB, 25 MB)."""
 
 
 def kept(maker: Callable[P, R]) -> Callable[P, R]:
-    """Reach what `maker` reaches once per run; copy it for everybody else who comes the same way."""
+    """Decorate a state-building function so that its database state and result are cached for the run."""
 
     @functools.wraps(maker)
     def reach(*args: P.args, **kwargs: P.kwargs) -> R:
+        """Call the maker through the state cache, if the test has one."""
         stand = Stand.current
         return maker(*args, **kwargs) if stand is None else stand.reach(maker, args, kwargs)
 
@@ -65,7 +66,7 @@ def kept(maker: Callable[P, R]) -> Callable[P, R]:
 
 
 def forget_unused(databases: Databases) -> bool:
-    """Make room: the fifty states asked for longest ago go, to be made again if need be. Whether there were any."""
+    """Evict up to fifty least recently used cached states; return whether any were."""
     with rundir.turn(databases.folder, "kept"):
         asked = sorted((told.stat().st_mtime, told.parent) for told in databases.folder.glob("kept/*/told"))
         unused = [folder for at, folder in asked[:50] if at < time() - UNUSED]
@@ -76,11 +77,11 @@ def forget_unused(databases: Databases) -> bool:
 
 
 class Stand:
-    """Where the running test's database stands."""
+    """Tracks which cached state the running test's database is in."""
 
     current: Stand | None = None
     body = False
-    """Whether the test itself runs: then a state is copied at once, else when somebody connects."""
+    """Whether the test body is running. If so, states are restored at once; otherwise on the next connection."""
 
     def __init__(
         self, app: Flask, clock: ManualClock, databases: Databases, patches: pytest.MonkeyPatch
@@ -100,7 +101,7 @@ class Stand:
         self.since = process_time()
 
     def reach(self, maker: Callable[..., R], args: tuple[Any, ...], kwargs: dict[str, Any]) -> R:
-        """Copy the state that `maker` makes, or make it."""
+        """Restore the cached state and result of `maker`, or run it and cache them."""
         name = self.name(maker, args, kwargs)
         if not name:
             return maker(*args, **kwargs)
@@ -119,7 +120,7 @@ class Stand:
         return self._take(folder, stories)
 
     def name(self, maker: Callable[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]) -> str:
-        """What the state is called that `maker` reaches from here; nothing when it cannot be told."""
+        """Return the cache key for running `maker` from the current state; empty if it cannot be cached."""
         alone = threading.current_thread() is threading.main_thread() and os.getpid() == self.process
         if not self.at or not alone or not (self.waiting or self.mark == self._written()):
             return ""
@@ -132,7 +133,7 @@ class Stand:
         ).hexdigest()[:24]
 
     def arrive(self) -> None:
-        """Copy the state that was only taken note of."""
+        """Restore the database and data folder of the pending cached state, if any."""
         if not self.waiting:
             return
         name, self.waiting = self.waiting, ""
@@ -142,17 +143,17 @@ class Stand:
         self.mark = self._written()
 
     def stand(self) -> None:
-        """Copy it now, and read what makers would have left in this process's memory: pages count statements."""
+        """Restore the pending state and warm the calendar cache, so that query counts match an uncached run."""
         self.arrive()
         if self.copied:
             self.copied = False
             with self.app.app_context():
                 places.calendar()
 
-    # -- keeping and taking ------------------------------------------------------------------------
+    # Storing and restoring states
 
     def _asked_for(self, folder: Path) -> bool:
-        """Whether it is kept. It counts as used, and after it those on the way to it: none goes before it."""
+        """Mark a state and its predecessors as recently used, and return whether it is cached."""
         self.way.append(folder)
         with rundir.turn(self.databases.folder, "kept"):
             for one in reversed(self.way):
@@ -161,22 +162,24 @@ class Stand:
             return (folder / "told").exists()
 
     def _keep(self, folder: Path, reached: Any, stories: list[Any]) -> None:
+        """Cache the current database, data folder and maker result, if there is room and the result can be pickled."""
         while rundir.room(self.databases.folder) < ROOMY[self.engine.dialect.name]:
             if not forget_unused(self.databases):
                 return
         if has_app_context():
             db.session.rollback()
-            db.session.expire_all()  # rows are told as they are stored
+            db.session.expire_all()  # pickle rows as they are stored
         try:
             told = _dump((reached, self.clock.now()), stories)
         except (pickle.PicklingError, TypeError, AttributeError):
-            return  # it tells of something that cannot be kept
+            return  # the result cannot be pickled
         if self._let_go() and self.databases.keep_as(self.url, f"kept_{folder.name}"):
             shutil.rmtree(folder, ignore_errors=True)
             shutil.copytree(self.settings.home, folder / "home")
             (folder / "told").write_bytes(told)
 
     def _take(self, folder: Path, stories: list[Any]) -> Any:
+        """Switch to a cached state, restore the clock and stories, and return the maker's cached result."""
         self.at = self.waiting = folder.name
         self.copied, self.since = True, process_time()
         self.app.extensions["vault"] = Vault.at(folder / "home" / "keys")
@@ -188,7 +191,7 @@ class Stand:
         return result
 
     def _let_go(self) -> bool:
-        """Close every connection to the database; whether nobody is left."""
+        """Close all database connections; return False if one is still checked out."""
         if has_app_context():
             db.session.rollback()
             db.session.expire_all()
@@ -198,7 +201,7 @@ class Stand:
         return True
 
     def _written(self) -> object:
-        """Changes when anybody writes: files say it themselves; for PostgreSQL we watch this process."""
+        """Return a fingerprint that changes whenever the database or data folder is written to."""
         files = sorted(_stamps(self.settings.home))
         if not self.url.startswith("sqlite"):
             return files, _WRITERS[0]
@@ -214,6 +217,7 @@ class Stand:
 
 
 def _stamps(folder: Path | str) -> Iterator[tuple[str, int]]:
+    """Yield (path, modification time) for everything under a folder."""
     with os.scandir(folder) as listed:
         for one in listed:
             yield one.path, one.stat().st_mtime_ns
@@ -221,12 +225,15 @@ def _stamps(folder: Path | str) -> Iterator[tuple[str, int]]:
                 yield from _stamps(one.path)
 
 
-# -- what makers tell: values as they are, rows with their columns, so that nobody need ask for them --------
+# Pickling of makers' results, with ORM rows stored by their column values
 
 
 def _dump(told: Any, stories: list[Any]) -> bytes:
+    """Pickle a maker's result, storing stories by index and ORM rows by their columns."""
+
     class Pickler(pickle.Pickler):
         def persistent_id(self, one: Any) -> Any:
+            """Return a reference for a story or ORM row, or None to pickle the object normally."""
             at = next((n for n, story in enumerate(stories) if story is one), None)
             if at is not None:
                 return "story", at
@@ -238,15 +245,18 @@ def _dump(told: Any, stories: list[Any]) -> bytes:
 
 
 def _load(written: bytes, stories: list[Any]) -> Any:
+    """Unpickle a result written by `_dump`."""
+
     class Unpickler(pickle.Unpickler):
         def persistent_load(self, said: Any) -> Any:
+            """Resolve a pickled reference to a story or ORM row."""
             return stories[said[1]] if said[0] == "story" else _row(*said[1:])
 
     return Unpickler(BytesIO(written)).load()
 
 
 def _columns(row: Base) -> dict[str, Any]:
-    """What is loaded of it, without what it refers to."""
+    """Return the loaded column values of an ORM row, without relationships."""
     found = inspect(row)
     found.mapper.primary_key_from_instance(row)  # loads what expired
     columns = {column.key for column in found.mapper.column_attrs}
@@ -254,7 +264,7 @@ def _columns(row: Base) -> dict[str, Any]:
 
 
 def _row(kind: type[Base], columns: dict[str, Any]) -> Base:
-    """It is in the session as if it had been asked for."""
+    """Rebuild an ORM row from column values and attach it to the session without a query."""
     made: Base = inspect(kind).class_manager.new_instance()
     for name, value in columns.items():
         set_committed_value(made, name, value)
@@ -262,40 +272,45 @@ def _row(kind: type[Base], columns: dict[str, Any]) -> Base:
     return db.session.merge(made, load=False)
 
 
-# -- what happens at the database ---------------------------------------------------------------------------
+# Detecting database activity
 
 _WRITERS = [0]
-"""Counts what this process committed, and the processes it started: who they are, they may write."""
+"""Counts this process's commits and the child processes it started, which may write."""
 
 
 @event.listens_for(Engine, "commit")
 def _committed(connection: Any) -> None:
+    """Count a commit as a write."""
     _WRITERS[0] += 1
 
 
 def _starting() -> None:
+    """Count a new child process as a writer and release pooled SQLite connections."""
     _WRITERS[0] += 1
     warm.share_all()
 
 
 @functools.wraps(subprocess.Popen.__init__)
 def _popen(self: Any, *args: Any, **kwargs: Any) -> None:
+    """Wrap `Popen.__init__` to record that a child process is starting."""
     _starting()
     _POPEN(self, *args, **kwargs)
 
 
 _POPEN = subprocess.Popen.__init__
 subprocess.Popen.__init__ = _popen  # type: ignore[method-assign]
-os.register_at_fork(before=_starting)  # an audit hook would be asked a million times
+os.register_at_fork(before=_starting)  # an audit hook would be too slow
 
 
 @event.listens_for(Engine, "do_connect")  # listeners on the class run before an engine's own
 def _connecting(*_: Any) -> None:
+    """Restore any pending cached state before a database connection opens."""
     if Stand.current is not None:
         Stand.current.arrive()
 
 
 @event.listens_for(Engine, "do_connect")
 def _warm(dialect: Any, record: Any, given: list[Any], named: dict[str, Any]) -> Any:
+    """Return a reusable SQLite connection from the database's slot, or None to connect normally."""
     slot = warm.of(given[0]) if dialect.name == "sqlite" else None
     return slot.connect(**named) if slot and not slot.shared else None

@@ -1,6 +1,6 @@
-"""Rows a table's own constraints allow, or one of them forbids: found by asking SQLite, so that nobody lists them.
+"""Generate rows that satisfy, or break one of, a table's check constraints, using SQLite as the solver.
 
-Each column that a constraint speaks of may be any of the values it is compared with, or one beside them.
+Candidate values are the literals in the constraints and their neighbours.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ NUMBER = re.compile(r"(?<![\w'])\d+(?![\w'])")
 
 
 def checks(table: sa.Table) -> dict[str, str]:
-    """The conditions of a table by their names."""
+    """Return the SQL of a table's check constraints, by name."""
     return {
         str(one.name): str(one.sqltext)
         for one in sorted(table.constraints, key=lambda one: str(one.name))  # the same rows in every run
@@ -29,11 +29,12 @@ def checks(table: sa.Table) -> dict[str, str]:
 
 
 def _speaks_of(condition: str, column: str) -> bool:
+    """Return whether a SQL condition mentions the column."""
     return re.search(rf"\b{column}\b", condition) is not None
 
 
 def _values(column: sa.Column[Any], conditions: Iterable[str]) -> list[Any]:
-    """What a column may be tried with; the usual value first."""
+    """Return the candidate values for a column, the default first."""
     kind, said = column.type.python_type if not _own(column) else None, " ".join(conditions)
     if isinstance(column.type, sa.Boolean):
         found: list[Any] = [0, 1]
@@ -59,17 +60,20 @@ def _values(column: sa.Column[Any], conditions: Iterable[str]) -> list[Any]:
 
 
 def _own(column: sa.Column[Any]) -> str:
-    """The application's own types, by name."""
+    """Return the name of the column's type if it is one of the application's own, otherwise an empty string."""
     return type(column.type).__name__ if type(column.type).__name__ in ("UtcDateTime", "MoneyType") else ""
 
 
 @cache
 def _memory() -> sqlite3.Connection:
+    """Return the shared in-memory SQLite connection used as the solver."""
     return sqlite3.connect(":memory:")
 
 
 def row(table: sa.Table, *wanted: str, against: str = "") -> Row:
-    """A row of a table that fulfils `wanted` and every constraint, but the one it is `against`."""
+    """Return a row that satisfies the SQL conditions `wanted` and all constraints, but breaks the one named
+    `against`.
+    """
     conditions = checks(table)
     broken = conditions.pop(against, "")
     said = [*conditions.values(), *wanted, *([broken] if broken else [])]
@@ -92,13 +96,15 @@ def like(
     others: Iterable[tuple[Collection[str], str]],
     *wanted: str,
 ) -> Row:
-    """Another row, with the `same` columns as the first; each other key (columns, where) differs or does not hold."""
+    """Return a valid row sharing the `same` columns with `first` but colliding on none of the unique keys in
+    `others`.
+    """
     asked, said = " ".join(wanted), " ".join(checks(table).values())
     shared = [f'"{name}" = {_literal(first[name])}' for name in same]
     apart = set()
     for other, where in others:
         if all(first.get(name) is not None for name in other):
-            # the freest of its columns: the fewer conditions meet in one column, the fewer rows are looked at
+            # Vary the least constrained column, to keep the search small.
             name = min(
                 sorted(set(other) - set(same)),
                 key=lambda name: (_speaks_of(asked, name), _speaks_of(said, name)),
@@ -108,6 +114,7 @@ def like(
 
 
 def _literal(value: Any) -> str:
+    """Format a value as a SQL literal."""
     return (
         f"X'{value.hex()}'"
         if isinstance(value, bytes)
@@ -118,7 +125,9 @@ def _literal(value: Any) -> str:
 
 
 def _solved(columns: list[sa.Column[Any]], kept: Iterable[str], wanted: Iterable[str], broken: str) -> Row:
-    """Columns that share no condition are looked at apart, or there would be too many rows to try."""
+    """Find values that satisfy `kept` and `wanted` and violate `broken`, solving independent column groups
+    separately.
+    """
     where = [f"COALESCE(({one}), 1)" for one in kept] + [f"({one})" for one in wanted]
     where += [f"NOT ({broken})"] if broken else []
     made: Row = {}
@@ -134,6 +143,7 @@ def _solved(columns: list[sa.Column[Any]], kept: Iterable[str], wanted: Iterable
 
 
 def _first(columns: list[sa.Column[Any]], where: list[str]) -> Row:
+    """Return the first combination of candidate values that satisfies all conditions."""
     sources, values = [], []
     for column in columns:
         found = list(dict.fromkeys(_values(column, where)))
@@ -146,7 +156,7 @@ def _first(columns: list[sa.Column[Any]], where: list[str]) -> Row:
 
 
 def insert(connection: sa.Connection, table: sa.Table, values: Row) -> None:
-    """By plain SQL."""
+    """Insert a row with plain SQL."""
     names = ", ".join(f'"{name}"' for name in values)
     marks = ", ".join(f":{name}" for name in values)
     typed = {

@@ -1,4 +1,4 @@
-"""A list read to its end by its own links."""
+"""Follow a paginated list to its last page."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any
 
 
 def leafed(browser: Any, path: str, row: str) -> list[list[str]]:
-    """What fits the pattern `row` on each page, going on by the first "next" of each."""
+    """Follow the "next" links from `path` and return the matches of the regex `row` on each page."""
     pages = []
     while path:
         answer = browser.get(path)

@@ -1,4 +1,4 @@
-"""Somebody who adds up every account again after each commit, and hears what the clock failed to do."""
+"""Check the ledger's balances at every commit, and collect logged errors."""
 
 from __future__ import annotations
 
@@ -28,18 +28,19 @@ WHERE balance <> sum OR (sum < 0 AND kind NOT IN ({", ".join(f"'{kind}'" for kin
 
 @contextmanager
 def watched(app: Flask) -> Iterator[None]:
-    """Fail at the end for whatever was wrong after any commit, or was due and could not be done."""
+    """Fail at the end of the block if the ledger was inconsistent at any commit or an error was logged."""
     found: list[str] = []
     seen = [0]
 
     def look(connection: sa.Connection) -> None:
-        """All that is about to be committed is there to be read."""
+        """Record ledger inconsistencies in the transaction about to commit."""
         cursor: Any = connection.connection.cursor()
         seen[0] += 1
         found.extend(row[0] for row in cursor.execute(WRONG))
 
     class Heard(logging.Handler):
         def emit(self, record: logging.LogRecord) -> None:
+            """Record a logged error."""
             found.append(f"{record.getMessage()}: {record.exc_info[1] if record.exc_info else ''}")
 
     ear = Heard(logging.ERROR)

@@ -1,4 +1,4 @@
-"""What must hold of a session after every act, for whoever plays one: what is seen is what is kept."""
+"""The invariant that a council session's live state matches its records."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.kernel import canonical
 
 
 def seen_is_kept(session: CouncilSession) -> None:
-    """The row that everybody watches says exactly what the session's own rows say."""
+    """Assert that the session's stored live state equals one computed from its records."""
     row = db.session.get(SessionLive, session.id, populate_existing=True)
     assert row is not None
     assert row.state == canonical.dump(live.state(session)).decode()

@@ -22,10 +22,12 @@ def meanwhile(other: Callable[[], object], at: str = ASKS_FOR_LOCK) -> Iterator[
     app, mine, begun = current_app._get_current_object(), get_ident(), []
 
     def inside():
+        """Call `other` in a new request context."""
         with app.test_request_context():
             return other()
 
     def hear(connection, cursor, statement, *more):
+        """Run `other` in another thread and wait for it, the first time a matching statement is sent."""
         if at in statement and not begun and get_ident() == mine:
             begun.append(pool.submit(inside))
             begun[0].result(PATIENCE)
@@ -40,5 +42,6 @@ def meanwhile(other: Callable[[], object], at: str = ASKS_FOR_LOCK) -> Iterator[
 
 
 def rows(of: str) -> int:
+    """Count the committed rows of the table `of`, on a separate connection."""
     with db.engine.connect() as connection:
         return connection.scalar(text(f"SELECT count(*) FROM {of}"))

@@ -1,4 +1,4 @@
-"""What a state was made from, said in plain values: equal in every worker, different when anything differs."""
+"""Convert a maker's inputs to plain values for cache keys that are the same in every worker."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ LEAVES = str | bytes | int | float | Decimal | date | time | timedelta | Path | 
 
 
 class Nameless(Exception):  # noqa: N818 - no error, a reason to do it again
-    """Something cannot be told from another like it."""
+    """Raised when a value cannot be described for a cache key."""
 
 
 def plain(value: Any) -> Any:
-    """A value of which `repr` says all there is, whatever the process; Nameless when there is none."""
+    """Return a form of `value` whose `repr` identifies it in any process. Raises `Nameless` if there is none."""
     if isinstance(value, LEAVES):
         return value
     if isinstance(value, list | tuple):
@@ -53,6 +53,7 @@ def plain(value: Any) -> Any:
 
 
 def _function(value: Any) -> Any:
+    """Describe a callable by its name, closure and default arguments."""
     if isinstance(value, functools._lru_cache_wrapper):
         value = value.__wrapped__
     if isinstance(value, partial):
@@ -67,7 +68,7 @@ def _function(value: Any) -> Any:
 
 
 def _thing(value: Any) -> Any:
-    """An object is what it is made of; a story keeps what begins with `_` for itself."""
+    """Describe an ORM row by its identity, or another object by its attributes. Raises `Nameless` if it has none."""
     try:
         return "row", type(value).__qualname__, of_table(value).identity
     except NoInspectionAvailable:
@@ -85,24 +86,25 @@ def _thing(value: Any) -> Any:
 
 
 def told(story: Any) -> dict[str, Any]:
-    """What a story knows, but its application and clock, and what it only remembers for speed."""
+    """Return a story's public attributes, without its application and clock."""
     return {k: v for k, v in vars(story).items() if k not in ("app", "clock") and not k.startswith("_")}
 
 
 def patched(patches: pytest.MonkeyPatch) -> list[Any]:
-    """What a test has patched so far, and with what."""
+    """Describe the attributes and items that a test has patched so far, with their values."""
     attributes = [(plain(on), name, plain(getattr(on, name, None))) for on, name, _ in patches._setattr]
     items = [(plain(key), plain(on.get(key))) for on, key, _ in patches._setitem]
     return [attributes, items]
 
 
 def source(maker: Callable[..., Any]) -> str:
-    """A hash of everything makers are written in: whoever changes one makes all states anew."""
+    """Return a hash of the maker's source file and all test helpers, so that editing any invalidates the cache."""
     file = Path(inspect.unwrap(maker).__code__.co_filename)
     return _source(file, file.stat().st_mtime_ns)
 
 
 @lru_cache
 def _source(file: Path, changed: int) -> str:
+    """Hash a file together with the test helpers; `changed` only keys the cache."""
     files = [file, *sorted((TESTS / "makers").glob("*.py")), *sorted((TESTS / "support").glob("*.py"))]
     return hashlib.sha256(b"".join(one.read_bytes() for one in files)).hexdigest()

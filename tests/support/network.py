@@ -1,6 +1,6 @@
-"""A network of a test's own: machines in network namespaces, joined by a bridge that nothing else can reach.
+"""An isolated test network of hosts in network namespaces, joined by a bridge.
 
-The test's thread, and whatever it starts, is the machine in front. Only root can make one, and only on Linux.
+The test's thread and its children are the front host. Needs root on Linux.
 """
 
 from __future__ import annotations
@@ -24,20 +24,20 @@ _NEW_NETWORK = 0x40000000
 
 @cache
 def possible() -> bool:
-    """Whether this account can make one here."""
+    """Return whether this user can create network namespaces here."""
     asked = ["unshare", "--net", "ip", "link", "add", "lan", "type", "bridge"]
     there = all(map(shutil.which, ("ip", "unshare")))
     return there and subprocess.run(asked, capture_output=True, check=False).returncode == 0
 
 
 class Network:
-    """Its machines are taken away with it."""
+    """An isolated network whose hosts are removed when it closes."""
 
     def __init__(self, until_the_end: ExitStack, outside: ThreadPoolExecutor) -> None:
         self._end, self._outside = until_the_end, outside
 
     def machine(self, address: str) -> tuple[str, ...]:
-        """A machine at this address: what to put before a command so that it runs there."""
+        """Create a host at `address` and return the command prefix that runs a process on it."""
         name, wire = f"micro-projects-{os.getpid()}-{address}", f"to{address.rpartition('.')[2]}"
         _ip(f"netns add {name}")
         self._end.callback(_ip, f"netns delete {name}")
@@ -52,12 +52,13 @@ class Network:
         return "ip", "netns", "exec", name
 
     def brought_in(self, server: str) -> str:
-        """Where the machines reach a server that listens on the loopback outside."""
+        """Forward a port in this network to a loopback server outside it, and return the new ``host:port``."""
         listening = self._end.enter_context(socket.create_server((FRONT, 0)))
         self._end.callback(listening.shutdown, socket.SHUT_RDWR)
         port = int(server.rpartition(":")[2])
 
         def accept() -> None:
+            """Accept connections and relay each to the outside server."""
             with suppress(OSError, RuntimeError):
                 while True:
                     near = self._end.enter_context(listening.accept()[0])
@@ -72,14 +73,14 @@ class Network:
 
 @contextmanager
 def own() -> Iterator[Network]:
-    """Leave the machine's network for as long as this lasts."""
+    """Move this thread into a new isolated network for the duration of the block."""
     libc = ctypes.CDLL(None)
     with (
         ThreadPoolExecutor(1) as outside,
         open("/proc/thread-self/ns/net", "rb") as before,
         ExitStack() as end,
     ):
-        outside.submit(int).result()  # its thread stays where we are now
+        outside.submit(int).result()  # start its thread in the original namespace
         assert libc.unshare(_NEW_NETWORK) == 0
         end.callback(libc.setns, before.fileno(), _NEW_NETWORK)
         end.callback(OWN.clear)
@@ -90,11 +91,13 @@ def own() -> Iterator[Network]:
 
 
 def _ip(*commands: str) -> None:
+    """Run each string as the arguments of an ``ip`` command."""
     for command in commands:
         subprocess.run(["ip", *command.split()], check=True)
 
 
 def _carry(source: socket.socket, target: socket.socket) -> None:
+    """Copy data from one socket to another until the source closes."""
     with suppress(OSError):
         while data := source.recv(65536):
             target.sendall(data)

@@ -1,4 +1,4 @@
-"""Rows in the tables of an earlier version: what a test does not say is filled in, and the guards look away."""
+"""Insert rows into an earlier schema for migration tests, with defaults filled in and triggers off."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ OF_KIND: dict[type[Any], Any] = {
 
 
 class OldRows:
-    """Puts rows into the tables as they stand in the database, not as the models say."""
+    """Inserts rows using the database's reflected tables rather than the models."""
 
     def __init__(self, connection: Connection) -> None:
         self.connection = connection
@@ -30,19 +30,20 @@ class OldRows:
         self.tables.reflect(connection)
 
     def put(self, table_name: str, /, **said: Any) -> None:
-        """One row; columns that must say something and were not named say anything."""
+        """Insert one row, filling omitted required columns with placeholder values."""
         table = self.tables.tables[table_name]
         values = {c.name: _anything(c) for c in table.columns if not c.nullable and c.name != "id"} | said
         self.connection.execute(sa.insert(table).values(**values))
 
 
 def _anything(column: Any) -> Any:
+    """Return a placeholder value for the column's type."""
     return next(value for kind, value in OF_KIND.items() if isinstance(column.type, kind))
 
 
 @contextmanager
 def old_rows(engine: Engine) -> Iterator[OldRows]:
-    """Write into an earlier version's tables; its guards and foreign keys are back afterwards."""
+    """Yield an `OldRows` with triggers and foreign keys disabled, and commit afterwards."""
     with engine.connect() as connection:
         if engine.dialect.name == "sqlite":
             raw: Any = connection.connection
@@ -65,6 +66,7 @@ def old_rows(engine: Engine) -> Iterator[OldRows]:
 
 
 def _catch_up(connection: Connection, table: str) -> None:
+    """Advance a PostgreSQL table's id sequence past its highest id."""
     connection.execute(
         sa.text(
             f'SELECT setval(s, (SELECT COALESCE(MAX(id), 0) + 1 FROM "{table}"), false) '

@@ -1,4 +1,4 @@
-"""A database in which a round of three projects has just been opened: made once per run, copied for each test."""
+"""A template database with a just-opened round of three projects, built once per run."""
 
 from __future__ import annotations
 
@@ -12,18 +12,19 @@ from support.founded import PASSWORD
 
 
 def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
-    """A fresh database with the open round; its keys come into `home`."""
+    """Return the URL of a fresh database with the open round, copying its keys into `home`."""
     made = databases.fresh(kind, "open-round", partial(_fill, folder))
     shutil.copytree(_home(folder, made) / "keys", home / "keys", dirs_exist_ok=True)
     return made
 
 
 def opened(folder: Path, made: str) -> datetime:
-    """When it opened."""
+    """Return the time at which the template's round opened."""
     return datetime.fromisoformat((_home(folder, made) / "opened").read_text())
 
 
 def _fill(folder: Path, made: str) -> None:
+    """Set up the district and an open round in the database at the URL `made`."""
     from conftest import START
 
     from config import from_environment
@@ -62,4 +63,5 @@ def _fill(folder: Path, made: str) -> None:
 
 
 def _home(folder: Path, made: str) -> Path:
+    """Return the template's data folder for the database kind of the URL `made`."""
     return folder / f"open-round-{made.split(':')[0].split('+')[0]}"

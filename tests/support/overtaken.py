@@ -1,4 +1,4 @@
-"""Somebody acts after the clock found its work, and before it does it."""
+"""Test races in which something changes between the scheduler finding work and doing it."""
 
 from __future__ import annotations
 
@@ -13,11 +13,12 @@ from micro_projects.web.context import now
 
 
 def job_of(name: str) -> Job:
+    """Return the scheduled job with this name."""
     return next(job for job in scheduler.jobs() if job.name == name)
 
 
 def carry_out(app: Flask, job: Job, found: list[Due]) -> int:
-    """How many of these the clock does."""
+    """Run the given items of a scheduled job and return how many were completed."""
     with scheduler._set(scheduler._going, scheduler._Going(app, lambda: None, scheduler.PACE)):
         done = sum(scheduler._do(job, due) for due in found)
     db.session.rollback()
@@ -26,7 +27,7 @@ def carry_out(app: Flask, job: Job, found: list[Due]) -> int:
 
 
 def overtaken(app: Flask, name: str, other: Callable[[], object]) -> int:
-    """`other` comes at the worst moment: after the clock's look at that kind of work. How much of it is done."""
+    """Find the due items of job `name`, call `other`, then run the items; return how many were completed."""
     job = job_of(name)
     db.session.rollback()
     found = list(job.due(now()))

@@ -1,4 +1,4 @@
-"""What must hold for every page we send, whatever it is about."""
+"""HTML checks applied to every page in tests: structure, accessibility and content security policy."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ INLINE_STYLE, NO_NONCE = "an inline style sheet", "a script without a nonce"
 
 
 def faults(html: str, headers: Mapping[str, str]) -> list[str]:
-    """What is wrong with a page; a fragment (no ``<html>``) is looked at for what a fragment can have."""
+    """Return the problems of an HTML page. Document-level checks are skipped for a fragment without ``<html>``."""
     page = _Page()
     page.read(html)
     found = list(page.found)
     if "'sha256-" in headers.get(
         "Content-Security-Policy", ""
-    ):  # a file to keep: what is inline is named by hash
+    ):  # a standalone file allows inline code by hash
         found = [one for one in found if one not in (INLINE_STYLE, NO_NONCE)]
     found += [f"id {name} is there {n} times" for name, n in page.ids.items() if n > 1]
     found += [
@@ -56,7 +56,7 @@ def faults(html: str, headers: Mapping[str, str]) -> list[str]:
 
 
 class _Page:
-    """Reads what templates write; html.parser takes several times as long, as long as making the page."""
+    """A minimal HTML scanner that collects page problems; several times faster than html.parser."""
 
     def __init__(self) -> None:
         self.whole = False
@@ -70,12 +70,12 @@ class _Page:
         self.found: list[str] = []
         self._open: list[str] = []
         self._shut: list[bool] = []
-        """Of each fold that it is in."""
+        """For each enclosing ``details`` element, whether it is closed."""
         self._form: dict[str, str] = {}
         """The attributes of the form that was opened last."""
 
     def read(self, html: str) -> None:
-        """From beginning to end."""
+        """Scan the HTML, recording its structure and problems."""
         at = 0
         while found := _MARKUP.search(html, at):
             if found.start() > at:
@@ -93,7 +93,7 @@ class _Page:
         self._text(html[at:])
 
     def _start(self, tag: str, a: dict[str, str]) -> None:
-        """Look at one element."""
+        """Check a start tag and record its id, heading level and need for a label."""
         if tag in ("form", "input"):
             self._sendable(tag, a)
         if tag not in _VOID:
@@ -118,7 +118,7 @@ class _Page:
                 self.unlabelled.append((tag, a.get("id", "")))
 
     def _sendable(self, tag: str, a: dict[str, str]) -> None:
-        """What a test's client sends all the same, and a browser does not, or the server does not take."""
+        """Record form problems that the test client tolerates but a browser or server would not."""
         within, kind, name = "form" in self._open, a.get("type", "text"), a.get("name")
         if tag == "form":
             self._form = a
@@ -131,6 +131,7 @@ class _Page:
                 self.found.append(f"{name} takes more than an address holds")
 
     def _references(self, tag: str, a: dict[str, str]) -> None:
+        """Record the ids that an element refers to by label, ARIA attribute or fragment link."""
         if tag == "label" and "for" in a:
             self.labels.add(a["for"])
             self.points.append(("a label", a["for"]))
@@ -141,6 +142,9 @@ class _Page:
             self.points.append(("a link", a["href"][1:]))
 
     def _forbidden(self, tag: str, a: dict[str, str]) -> None:
+        """Record inline styles, event handlers, scripts without a nonce, images without alt text and bad form
+        methods.
+        """
         if "style" in a:
             self.found.append(f"{tag} has an inline style")
         self.found += [f"{tag} has {name}" for name in a if name.startswith("on")]
@@ -158,7 +162,7 @@ class _Page:
             self.found.append(f"a form with method {a['method']}")
 
     def _end(self, tag: str) -> None:
-        """Every element is closed where it was opened."""
+        """Close the element `tag` and any left open inside it."""
         if tag in _VOID:
             return
         if tag == "details":
@@ -168,7 +172,7 @@ class _Page:
                 pass
 
     def _text(self, said: str) -> None:
-        """What people read."""
+        """Record title text and visible text."""
         if "title" in self._open and "svg" not in self._open:
             self.title += unescape(said)
         if _SILENT.isdisjoint(self._open):
@@ -176,6 +180,7 @@ class _Page:
 
 
 def _values(attributes: str) -> dict[str, str]:
+    """Parse a tag's attribute string into a dictionary."""
     return {
         found[1].lower(): unescape(found[2] or found[3] or found[4] or "")
         for found in _ATTRIBUTE.finditer(attributes)

@@ -1,4 +1,4 @@
-"""Ballots on paper in few lines: printed, handed out, handed in, typed in."""
+"""Test helpers for paper ballots: printing, issuing, returning and entering them."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from support.voting import Story
 
 
 def entry_of(story: Story, login: str) -> RollEntry:
-    """The roll entry of an account."""
+    """Return the roll entry of the account `login`."""
     account = people.account(login)
     assert account is not None
     entry = people.entry_of(account.person_id)
@@ -33,7 +33,7 @@ def entry_of(story: Story, login: str) -> RollEntry:
 
 
 def print_sheets(story: Story, sheets: int) -> list[str]:
-    """Order, print and count; the serials, in no order that a stub has."""
+    """Order, print and count paper ballots; return their serial numbers, which are unrelated to stub order."""
     by, drawn = story.actor("worker1"), list[str]()
     with begin_write() as now:
         runs = [run.number for run in paper_run_actions.order(by, story.round, sheets, now)]
@@ -50,27 +50,27 @@ def print_sheets(story: Story, sheets: int) -> list[str]:
 
 
 def hand_out(story: Story, first: int, last: int, to: str = "worker1", purpose: str = "counter") -> None:
-    """A stack to somebody."""
+    """Issue the ballots with stub numbers `first` to `last` to the staff member `to`."""
     stack = (story.actor("worker1"), story.round, first, last, purpose, story.actor(to).id)
     with begin_write() as now:
         paper_actions.hand_out(*stack, now)
 
 
 def hand_in(story: Story, login: str, number: int, press: str = "") -> bool:
-    """A resident's ballot at the counter."""
+    """Register that a resident handed in the paper ballot with stub `number`."""
     entry = entry_of(story, login)
     with begin_write() as now:
         return paper_actions.hand_in(story.actor("worker1"), story.round, entry, number, press, now)
 
 
 def take_back(story: Story, first: int, last: int) -> int:
-    """What was not used."""
+    """Return the unused ballots with stub numbers `first` to `last`."""
     with begin_write() as now:
         return paper_actions.take_back(story.actor("worker1"), story.round, first, last, now)
 
 
 def handed_in(story: Story, logins: Sequence[str], spare: int = 2) -> list[str]:
-    """Sheets printed, handed out and handed in by these; the serials of all that were printed."""
+    """Print and issue ballots and register one from each login; return the serials of all printed ballots."""
     serials = print_sheets(story, len(logins) + spare)
     hand_out(story, 1, len(logins) + spare)
     for number, login in enumerate(logins, start=1):
@@ -79,7 +79,7 @@ def handed_in(story: Story, logins: Sequence[str], spare: int = 2) -> list[str]:
 
 
 def enter(story: Story, login: str, serial: str, typed: str) -> None:
-    """One ballot as a worker types it."""
+    """Enter the marks `typed` for one paper ballot as the worker `login`."""
     round_ = story.round
     marks = paper_marks.read(typed, queries.terms(round_), paper_entry_queries.numbers(round_.id))
     with begin_write() as now:
@@ -87,7 +87,7 @@ def enter(story: Story, login: str, serial: str, typed: str) -> None:
 
 
 def read_by(story: Story, login: str, ballots: Mapping[str, str]) -> None:
-    """A worker's whole sitting."""
+    """Enter all `ballots` (serial to marks) as one worker and finish that pass."""
     for serial, typed in ballots.items():
         enter(story, login, serial, typed)
     with begin_write() as now:
@@ -95,7 +95,7 @@ def read_by(story: Story, login: str, ballots: Mapping[str, str]) -> None:
 
 
 def settle(story: Story, login: str, serial: str, typed: str) -> None:
-    """A third person, the sheet in hand."""
+    """Resolve a difference between the two entries of a ballot, as a third worker."""
     round_ = story.round
     marks = paper_marks.read(typed, queries.terms(round_), paper_entry_queries.numbers(round_.id))
     with begin_write() as now:
@@ -103,20 +103,20 @@ def settle(story: Story, login: str, serial: str, typed: str) -> None:
 
 
 def finish(story: Story, in_box: int, because: str = "", login: str = "worker1") -> None:
-    """All of the box is in."""
+    """Finish paper ballot entry, stating how many ballots were in the box."""
     with begin_write() as now:
         paper_entry_actions.finish(story.actor(login), story.round, in_box, because, now)
 
 
 def to_entering(story: Story) -> None:
-    """Until the box may be opened."""
+    """Advance to the round's close, when paper entry begins."""
     story.to(story.round.closes_at)
     db.session.expire_all()
     assert story.round.state == "entering", story.round.state
 
 
 def leave_office(story: Story, login: str, role: str) -> None:
-    """Somebody's term ends today, and two days pass."""
+    """End a person's role today and advance two days."""
     query = select(RoleHolding).filter_by(person_id=story.actor(login).id, role=role)
     with begin_write() as now:
         holding = db.session.scalars(query).one()

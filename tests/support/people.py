@@ -1,4 +1,4 @@
-"""Several people at one browser, one after the other."""
+"""A test client wrapper that switches between signed-in users."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class People:
         self.login = ""
 
     def as_(self, login: str) -> People:
-        """Sign in as somebody else."""
+        """Sign in as `login`, signing out any current user, and return self."""
         if self.login:
             self.client.post("/sign-out")
         answer = self.client.post("/sign-in", data={"login": login, "password": PASSWORD})
@@ -33,13 +33,13 @@ class People:
         return self
 
     def get(self, path: str, status: int = 200) -> str:
-        """A page's text."""
+        """GET a path, assert its status and return the body."""
         answer = self.client.get(path)
         assert answer.status_code == status, (path, answer.status_code)
         return str(answer.get_data(as_text=True))
 
     def post(self, path: str, status: int = 303, **data: Any) -> str:
-        """Send a form; what is answered."""
+        """POST a form, assert its status and return the body."""
         answer = self.client.post(path, data=data)
         text = str(answer.get_data(as_text=True))
         assert answer.status_code == status, (path, answer.status_code, text[-3000:])

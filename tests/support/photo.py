@@ -1,4 +1,4 @@
-"""A printed page as an image, and as somebody photographs it with a phone: for reading its square code back."""
+"""Render printed pages and simulate phone photos, to test that QR codes can be read."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from PIL import Image, ImageDraw
 
 
 def rendered(pdf: bytes, page: int = -1, dpi: int = 150) -> Image.Image:
-    """One page (the last by default) in grey."""
+    """Render one PDF page, the last by default, as a greyscale image."""
     document = pypdfium2.PdfDocument(pdf)
     number = page if page >= 0 else len(document) + page
     return document[number].render(scale=dpi / 72).to_pil().convert("L")
 
 
 def drawn(svg: str) -> Image.Image:
-    """A square code as a screen shows it."""
+    """Rasterise the SVG of a QR code."""
     size = int(re.findall(r'viewBox="0 0 (\d+)', svg)[0])
     picture = Image.new("L", (size * 8, size * 8), 255)
     pen, x, y = ImageDraw.Draw(picture), 0.0, 0.0
@@ -36,7 +36,7 @@ def drawn(svg: str) -> Image.Image:
 
 
 def photographed(page: Image.Image) -> Image.Image:
-    """Half the size, turned by 7°, seen from the side, in poor light, noisy, JPEG at 60."""
+    """Return a page image degraded like a poor phone photo: small, rotated, skewed, dark, noisy and compressed."""
     small = page.resize((page.width // 2, page.height // 2), Image.Resampling.BILINEAR)
     turned = small.rotate(7, expand=True, fillcolor=210, resample=Image.Resampling.BICUBIC)
     w, h = turned.size
@@ -56,13 +56,13 @@ def photographed(page: Image.Image) -> Image.Image:
 
 
 def read_code(picture: Image.Image) -> str:
-    """What the one square code in a picture says; empty when none can be read."""
+    """Return the text of the single QR code in an image; empty unless exactly one is found."""
     found = zxingcpp.read_barcodes(picture, formats=zxingcpp.BarcodeFormat.QRCode)
     return found[0].text if len(found) == 1 else ""
 
 
 def _perspective(to: list[tuple[float, float]], of: list[tuple[float, float]]) -> list[float]:
-    """The eight numbers of the plane's projection that takes each point of `to` to that of `of` (elimination)."""
+    """Solve for the eight perspective coefficients that map the points `to` onto the points `of`."""
     rows: list[list[float]] = []
     for (x, y), (u, v) in zip(to, of, strict=True):
         rows.append([x, y, 1, 0, 0, 0, -u * x, -u * y, u])

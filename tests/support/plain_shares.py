@@ -1,4 +1,4 @@
-"""Equal shares said as plainly as possible, in fractions, one voter at a time: what the program is compared with."""
+"""A simple exact implementation of the Method of Equal Shares, as a reference for tests."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ RULES = ("mes", "mes_add1", "mes+greedy", "mes_add1+greedy")
 
 
 def bought(data: RoundData, rule: Rule, start: Fraction, order: Sequence[str]) -> list[str]:
-    """The purchases when everybody has `start`; equal ρ by `order`."""
+    """Return the projects that equal shares buys when each voter starts with `start`; ties follow `order`."""
     left, found = dict.fromkeys(range(len(data.ballots)), start), list[str]()
     while True:
         offers = []
@@ -46,19 +46,19 @@ def bought(data: RoundData, rule: Rule, start: Fraction, order: Sequence[str]) -
 
 
 def supported(data: RoundData, ballot: Ballot) -> list[str]:
-    """What a ballot supports."""
+    """Return the projects that a ballot supports, omitting those given zero points."""
     if data.form != "points":
         return list(ballot.projects)
     return [p for p, n in zip(ballot.projects, ballot.points, strict=True) if n > 0]
 
 
 def excluded(rule: Rule, name: str, found: Sequence[str]) -> bool:
-    """Whether another of its group is bought."""
+    """Return whether a project in the same exclusive group as `name` is already in `found`."""
     return any(name in group and group & set(found) for group in rule.exclusive.values())
 
 
 def plainly(data: RoundData, rule: Rule, ties: Ties) -> list[str]:
-    """The winners of one of the four rules, in the order of funding; ``add1`` looks at every step."""
+    """Return the winners under one of `RULES`, in funding order. ``add1`` tries every budget step."""
     cost = {p.id: p.cost for p in data.projects}
     ranked = list(count(data, Rule("greedy"), ties).standing.ranked())
     named = {p.id: n for n, p in enumerate(data.projects)}
@@ -101,7 +101,7 @@ def plainly(data: RoundData, rule: Rule, ties: Ties) -> list[str]:
 def chance_round(
     seed: int, *, many_ties: bool, forms: Sequence[Form] = ("approval",)
 ) -> tuple[RoundData, Rule, Ties]:
-    """A small round: few or many ties, groups and an allowance now and then."""
+    """Return a small random (data, rule, ties) for `seed`, sometimes with exclusive groups or overshoot."""
     r = random.Random(seed)
     names = r.sample("abcdefgh", r.randint(1, 7))
     most = 3 if many_ties else 300
@@ -120,8 +120,10 @@ def chance_round(
 
 
 def close_round(seed: int) -> RoundData:
-    """Two towns that vote alike, one in kinds of ballots that differ by projects nobody can pay for. What is equal in
-    both, or differs by 1 in 10¹² to 10¹⁷, floats round differently; up to 10⁹ voters of a kind."""
+    """Return a random round with near-ties that floating-point arithmetic gets wrong.
+
+    Two groups of up to 10⁹ voters have equal costs, or costs that differ by one part in 10¹² to 10¹⁷.
+    """
     r = random.Random(seed)
     scale, share = 10 ** r.randint(0, 8), 10 ** r.randint(3, 9)
     both, one = (scale * r.randint(5, 9) + r.randint(0, 9) for _ in range(2))

@@ -1,4 +1,4 @@
-"""Plain SQL past every action: what the database itself refuses."""
+"""Run plain SQL, bypassing the actions, to test triggers and constraints."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from micro_projects.extensions import db
 
 
 def sql(statement: str, **values: object) -> None:
-    """Do it."""
+    """Execute and commit a SQL statement."""
     db.session.rollback()
     try:
         db.session.execute(sa.text(statement), values)
@@ -20,6 +20,6 @@ def sql(statement: str, **values: object) -> None:
 
 
 def refused(guard: str, statement: str, **values: object) -> None:
-    """It is refused by that guard."""
+    """Assert that the statement fails with a database error matching `guard`."""
     with pytest.raises(DBAPIError, match=guard):
         sql(statement, **values)

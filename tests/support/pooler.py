@@ -1,4 +1,4 @@
-"""PgBouncer in transaction mode before the run's PostgreSQL: few connections that everybody uses in turn."""
+"""Run PgBouncer in transaction mode in front of the test PostgreSQL server."""
 
 from __future__ import annotations
 
@@ -29,13 +29,13 @@ logfile = {folder}/pgbouncer.log
 
 
 def program() -> str | None:
-    """Where it is; None when this machine has none."""
+    """Return the path of the PgBouncer executable, or None."""
     return shutil.which("pgbouncer", path=f"{os.environ.get('PATH', '')}:/usr/sbin")
 
 
 @contextmanager
 def running(run_folder: Path, server: Path, size: int = 2) -> Iterator[Path]:
-    """It runs, in a folder of its own; its socket."""
+    """Run PgBouncer with `size` server connections during the block and yield its socket path."""
     binary = program()
     assert binary
     folder = Path(tempfile.mkdtemp(prefix="pooler-", dir=run_folder))

@@ -37,7 +37,7 @@ SPEED = {
 
 
 def binaries() -> Path | None:
-    """The folder that holds `initdb` and `postgres`: the one on the PATH, else Debian's newest; None without any."""
+    """Return the folder of `initdb` and `postgres`, from PATH or else Debian's newest; None if not installed."""
     found = sorted(
         Path("/usr/lib/postgresql").glob("*/bin/initdb"),
         key=lambda p: [int(n) for n in re.findall(r"\d+", str(p))],
@@ -49,7 +49,7 @@ def binaries() -> Path | None:
 
 
 def as_user() -> dict[str, Any]:
-    """Arguments of `subprocess` that leave root behind."""
+    """Return `subprocess` arguments that switch to an unprivileged user; empty unless running as root."""
     if os.geteuid() != 0:
         return {}
     for name in ("postgres", "nobody"):
@@ -62,7 +62,7 @@ def as_user() -> dict[str, Any]:
 
 
 def start(folder: Path) -> Path:
-    """The run's cluster, started by the first who asks; returns the folder of its socket."""
+    """Start the run's PostgreSQL cluster if it is not running, and return its socket folder."""
     with rundir.turn(folder, "postgres"):
         home = folder / "postgres"
         note = folder / "postgres.json"
@@ -73,7 +73,7 @@ def start(folder: Path) -> Path:
 
 
 def standby(folder: Path) -> Path:
-    """A cluster that may only be read, and to which nothing comes; the folder of its socket."""
+    """Start a read-only standby cluster with no primary, and return its socket folder."""
     home = folder / "postgres"
     _make(home)
     (home / "data" / "standby.signal").touch()
@@ -84,12 +84,13 @@ def standby(folder: Path) -> Path:
 
 
 def again(folder: Path) -> None:
-    """Start a stopped cluster again, with what is in it."""
+    """Restart a stopped cluster with its existing data."""
     pid = _serve(folder / "postgres")
     (folder / "postgres.json").write_text(json.dumps({"pid": pid}))
 
 
 def _make(home: Path) -> None:
+    """Initialise a new cluster in `home` with initdb."""
     user = as_user()
     home.mkdir()
     if user:
@@ -104,13 +105,14 @@ def _make(home: Path) -> None:
 
 
 def _serve(home: Path, **other: str) -> int:
+    """Start the cluster in `home` with extra settings, wait until it is ready and return its process id."""
     options = [part for key, value in (SPEED | other).items() for part in ("-c", f"{key}={value}")]
     with (home.parent / "postgres.log").open("ab") as log:
         server = subprocess.Popen(
             [_program("postgres"), "-D", home / "data", "-k", home, *options],
             stdout=log,
             stderr=log,
-            start_new_session=True,  # Ctrl-C is for the tests; the run's end stops the server by its id
+            start_new_session=True,  # keep Ctrl-C from reaching the server
             **_quiet(home),
         )
     _wait(home, server)
@@ -118,19 +120,22 @@ def _serve(home: Path, **other: str) -> int:
 
 
 def _program(name: str) -> Path:
+    """Return the path of a PostgreSQL executable."""
     folder = binaries()
     assert folder is not None
     return folder / name
 
 
 def _quiet(home: Path) -> dict[str, Any]:
+    """Return `subprocess` arguments for PostgreSQL programs: minimal environment, no input, unprivileged user."""
     env = {"PATH": str(binaries()), "LC_ALL": "C", "TZ": "UTC", "HOME": str(home)}
-    if (more := home.parent / "environment.json").exists():  # of a test that has a cluster of its own
+    if (more := home.parent / "environment.json").exists():  # set by a test with its own cluster
         env |= json.loads(more.read_text())
     return {"stdin": subprocess.DEVNULL, "cwd": home, "env": env, **as_user()}
 
 
 def _wait(home: Path, server: subprocess.Popen[bytes]) -> None:
+    """Wait until the server accepts connections, or raise `RuntimeError` with its log."""
     for _ in range(600):
         if server.poll() is not None:
             break
@@ -144,19 +149,19 @@ def _wait(home: Path, server: subprocess.Popen[bytes]) -> None:
 
 
 def connect(home: Path, database: str = "postgres") -> psycopg.Connection[Any]:
-    """A plain connection, for making and dropping databases."""
+    """Return an autocommit connection, for creating and dropping databases."""
     return psycopg.connect(host=str(home), user=OWNER, dbname=database, autocommit=True)
 
 
 def url(home: Path, database: str) -> str:
-    """What DATABASE_URL says for `database`."""
+    """Return the SQLAlchemy URL of a database in the cluster."""
     return f"postgresql+psycopg://{OWNER}@/{database}?host={home}"
 
 
 def stop(folder: Path, how: signal.Signals = signal.SIGQUIT) -> None:
-    """End the cluster of the run whose folder this is, by its process id, if it is the one it says it is.
+    """Stop the run's cluster, after checking that its process id matches.
 
-    At once by default, for nothing here is worth a checkpoint; ``SIGINT`` keeps what was written.
+    The default is an immediate shutdown; ``SIGINT`` shuts down cleanly.
     """
     note, data = folder / "postgres.json", folder / "postgres" / "data"
     if not note.exists():
@@ -177,6 +182,7 @@ def stop(folder: Path, how: signal.Signals = signal.SIGQUIT) -> None:
 
 
 def _alive(pid: int) -> bool:
+    """Return whether a process still exists, reaping it if it is our child."""
     try:
         os.waitpid(pid, os.WNOHANG)
     except ChildProcessError:

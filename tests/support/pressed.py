@@ -1,4 +1,4 @@
-"""What a run did: every kind of act that the journal knows is done by some test, and every form is sent with success."""
+"""Track that a full run exercises every audited action and successfully submits every form."""
 
 from __future__ import annotations
 
@@ -17,26 +17,29 @@ WRITE_NOTHING = f"""{ONLY_LOOKS}
 front.preferences neighbourhood.follow_post neighbourhood.leave people.find_on_roll people.sign_out voting.tablet_step
 counter.brought founding.open_start people.activate voting.code_typed voting.tablet_typed
 """.split()
-"""Forms that have succeeded when they are answered; those of the last line take a code, and count a try at most."""
+"""Endpoints that count as exercised without writing; those on the last line only check a code."""
 
 
 def watch(folder: Path) -> None:
-    """Note what this process does from now on; not what a random story comes by, in one run and not in the next."""
+    """Record this process's audited actions and successful form posts, except inside Hypothesis tests."""
     from micro_projects.community.journal import actions as journal
 
     make, noted = journal._row, set[str]()
 
     def note(what: str) -> None:
+        """Append `what` to the run's record of exercised items, once."""
         if what not in noted and not currently_in_test_context():
             noted.add(what)
             with (folder / "done").open("a") as done:
                 done.write(f"{what}\n")
 
     def row(by: Any, act: str, *more: Any) -> dict[str, Any]:
+        """Record an audited action and build its row."""
         note(f"the act {act}")
         return make(by, act, *more)
 
     def answered(app: Flask, response: Response) -> None:
+        """Record the current endpoint if its POST succeeded."""
         looked = request.endpoint in WRITE_NOTHING and response.status_code < 400
         if request.method == "POST" and (looked or ACTED in request.environ):
             note(f"the form {request.endpoint}")
@@ -46,7 +49,7 @@ def watch(folder: Path) -> None:
 
 
 def never_done(folder: Path) -> set[str]:
-    """The acts and forms that no test of this run came to."""
+    """Return the audited actions and forms that no test in this run exercised."""
     from micro_projects.supervision.audits.acts.words import WORDS
 
     every = {f"the act {act}" for act in WORDS} | {f"the form {name}" for name in _forms(folder / "forms")}
@@ -54,5 +57,6 @@ def never_done(folder: Path) -> set[str]:
 
 
 def _forms(home: Path) -> set[str]:
+    """Return the names of all endpoints that accept POST."""
     app = create_app(from_environment({"MICRO_PROJECTS_HOME": str(home)}))
     return {rule.endpoint for rule in app.url_map.iter_rules() if "POST" in (rule.methods or ())}

@@ -1,4 +1,4 @@
-"""A database in a cycle's proposing window: once per run, copied for each test."""
+"""A template database in a cycle's proposal period, built once per run."""
 
 from __future__ import annotations
 
@@ -14,19 +14,19 @@ BASE = "/c/FT-LH/2026"
 
 
 def url(databases: Databases, folder: Path, home: Path) -> str:
-    """A fresh database on SQLite; its keys and files come into `home`."""
+    """Return the URL of a fresh SQLite copy of the template, copying its keys and files into `home`."""
     made = databases.fresh("sqlite", "proposing", partial(fill, folder))
     shutil.copytree(_home(folder), home, dirs_exist_ok=True)
     return made
 
 
 def reached(folder: Path) -> datetime:
-    """An instant in the window."""
+    """Return the template's current time, within the proposal period."""
     return datetime.fromisoformat((folder / "proposing-reached").read_text())
 
 
 def fill(folder: Path, url: str) -> None:
-    """Found the district, open its cycle, wait for the window."""
+    """Set up the district at `url`, open its cycle and advance into the proposal period."""
     from conftest import START
 
     from micro_projects.demo.year import Year
@@ -39,4 +39,5 @@ def fill(folder: Path, url: str) -> None:
 
 
 def _home(folder: Path) -> Path:
+    """Return the template's data folder within the run's folder."""
     return folder / "proposing-home"

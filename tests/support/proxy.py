@@ -1,4 +1,4 @@
-"""A real nginx with the file that the manual gives, on free ports of this machine."""
+"""Run a real nginx with the shipped configuration on free loopback ports."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ http {{
 
 
 class Proxy:
-    """nginx in front of what listens at these ports or addresses; `http` and `https` are its addresses."""
+    """An nginx configuration in front of the `upstream` ports or addresses; `http` and `https` are its base URLs."""
 
     def __init__(self, folder: Path, *upstream: int | str) -> None:
         self.folder = folder
@@ -50,7 +50,7 @@ class Proxy:
         (folder / "nginx.conf").write_text(MAIN.format(user=user, folder=folder, temporary=temporary))
 
     def _here(self, site: str, upstream: tuple[int | str, ...]) -> str:
-        """The file as it is, but for ports and folders."""
+        """Return the shipped site configuration with test ports, folders and upstreams substituted."""
         http, https = self.ports
         for there, here in (
             ("    listen [::]:80 default_server;\n", ""),
@@ -66,7 +66,7 @@ class Proxy:
         return site
 
     def client(self, source: str = "127.0.0.1") -> httpx.Client:
-        """Somebody's browser; who has another `source` comes from another address."""
+        """Return an HTTPS client for the proxy that connects from the local IP address `source`."""
         return httpx.Client(
             base_url=self.https,
             transport=httpx.HTTPTransport(verify=False, local_address=source),
@@ -74,14 +74,14 @@ class Proxy:
         )
 
     def connect(self) -> ssl.SSLSocket:
-        """A connection that is read and written by hand."""
+        """Return a raw TLS socket connected to the proxy."""
         context = ssl.create_default_context()
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         return context.wrap_socket(socket.create_connection(("127.0.0.1", self.ports[1])))
 
 
 def _servers(addresses: list[str]) -> str:
-    """One machine's line as the file has it; those of several as the manual gives them."""
+    """Return nginx upstream lines: as shipped for one server, or as the manual gives them for several."""
     if len(addresses) == 1:
         return f"server {addresses[0]} fail_timeout=2s;"
     lines = re.findall(r"server 10\.0\.0\.5:8000 (.*;)", SEVERAL.read_text())
@@ -89,11 +89,12 @@ def _servers(addresses: list[str]) -> str:
 
 
 def _whole(upstream: int | str) -> str:
+    """Expand a port number to a loopback ``host:port``; return a string unchanged."""
     return f"127.0.0.1:{upstream}" if isinstance(upstream, int) else upstream
 
 
 def certified(folder: Path) -> tuple[Path, Path]:
-    """A key, and a certificate for the loopback address that nobody else has signed."""
+    """Create a self-signed certificate for the loopback address; return (key path, certificate path)."""
     key, certificate = folder / "certificate.key", folder / "certificate.pem"
     asked = ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "9"]
     whose = ["-subj", "/CN=127.0.0.1", "-addext", "subjectAltName=IP:127.0.0.1"]
@@ -104,7 +105,7 @@ def certified(folder: Path) -> tuple[Path, Path]:
 
 @contextmanager
 def proxy(folder: Path, *upstream: int | str) -> Iterator[Proxy]:
-    """Start it; it listens once the command returned."""
+    """Run nginx in front of `upstream` during the block."""
     program = shutil.which("nginx") or shutil.which("nginx", path="/usr/sbin")
     if program is None:
         report_missing("nginx is not installed (Debian: nginx-light)")
@@ -125,7 +126,7 @@ def proxy(folder: Path, *upstream: int | str) -> Iterator[Proxy]:
 
 @pytest.fixture
 def environment(environment: dict[str, str]) -> dict[str, str]:
-    """The settings that the manual gives an application behind it."""
+    """The test settings, extended with those for running behind a proxy."""
     address = "https://127.0.0.1"
     return environment | {"MICRO_PROJECTS_TRUSTED_PROXIES": "1", "MICRO_PROJECTS_BASE_URL": address}
 

@@ -1,4 +1,4 @@
-"""A moment to which a test comes back as often as it likes: database and clock."""
+"""Save and restore a test's database and clock."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from support.kept import Stand
 
 @dataclass
 class Moment:
-    """What an application inside its app context holds now. What is kept in files, such as keys, stays as it is."""
+    """A snapshot of the database and clock, taken on creation. Files such as keys are not included."""
 
     app: Flask
     databases: Databases
@@ -26,18 +26,19 @@ class Moment:
 
     def __post_init__(self) -> None:
         if Stand.current is not None:
-            Stand.current.stand()  # a state that another test made is copied once somebody looks
+            Stand.current.stand()  # restore any pending cached state first
         self._leave()
         self.at, self.kept = self.clock.now(), self.databases.keep(self.url)
 
     def again(self) -> None:
-        """Everything since then has not happened."""
+        """Restore the database and clock to the snapshot."""
         self._leave()
         self.databases.bring_back(self.url, self.kept)
         self.clock.at = self.at
 
     @staticmethod
     def _leave() -> None:
+        """Close the session and all database connections."""
         db.session.remove()
         for engine in db.engines.values():
             engine.dispose()

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 class Address(NamedTuple):
-    """A route with an address on it; none when the database holds nothing of its kind."""
+    """An endpoint with a sample URL path; None if the database has no suitable row."""
 
     endpoint: str
     path: str | None
@@ -88,11 +88,12 @@ _ASKED = {
 
 
 def addresses(app: Flask, method: str = "GET") -> Iterator[Address]:
-    """Each route that answers `method`, with an address where the database knows its arguments."""
+    """Yield each route that accepts `method`, with a sample path built from the database."""
     with app.app_context():
         from micro_projects.extensions import db
 
         def ask(statement: str) -> str | None:
+            """Return a statement's scalar result as text; None if it is empty or fails."""
             try:
                 with db.engine.connect() as connection:
                     found = connection.execute(text(statement)).scalar()
@@ -106,6 +107,7 @@ def addresses(app: Flask, method: str = "GET") -> Iterator[Address]:
 
 
 def _filled(rule: Rule, ask: Callable[[str], str | None]) -> str | None:
+    """Return a route's path with its arguments filled in through `ask`, or None if a value is missing."""
     path = re.sub(r"<any\((\w+)[^>]*>", r"\1", rule.rule)  # the first of its choices
     for name in (one for one in rule.arguments if f"{one}>" in path):
         value = COMMUNITY if name == "place" else ask(_statement(rule.endpoint, name))
@@ -117,6 +119,7 @@ def _filled(rule: Rule, ask: Callable[[str], str | None]) -> str | None:
 
 
 def _statement(endpoint: str, name: str) -> str:
+    """Return the SQL that finds a sample value for the URL argument `name` of an endpoint."""
     package = endpoint.partition(".")[0]
     table = _NEWEST | _CODES if name == "code" else _OTHERS
     for key in (endpoint, f"{package}.{name}", package, name):

@@ -1,4 +1,4 @@
-"""One folder per test run, in memory where the machine has it, shared by the run's workers, gone at its end."""
+"""One temporary folder per test run, shared by its workers and in memory if possible."""
 
 from __future__ import annotations
 
@@ -19,20 +19,20 @@ ROOMY = 3 * 1024**3
 
 
 def make(*, on_disk: bool = False) -> Path:
-    """A new run's folder; folders of runs that died are swept first. `on_disk`: where durable writes are measured."""
+    """Create a run folder, first removing those of dead runs. `on_disk` avoids the memory file system."""
     fits = not on_disk and os.access(MEMORY, os.W_OK) and room(MEMORY) > ROOMY
     root = MEMORY if fits else Path(tempfile.gettempdir())
     for old in root.glob(f"{PREFIX}*"):
         if _dead(old):
             remove(old)
     folder = Path(tempfile.mkdtemp(prefix=PREFIX, dir=root))
-    folder.chmod(0o755)  # the database's own user passes through
+    folder.chmod(0o755)  # PostgreSQL's user needs access
     (folder / "owner").write_text(str(os.getpid()))
     return folder
 
 
 def room(folder: Path) -> int:
-    """Bytes that still fit. `MEMORY` may be as large as the machine's, and does not count what processes hold."""
+    """Return the free bytes for a folder, capped by available memory if it is under `MEMORY`."""
     free, told = shutil.disk_usage(folder).free, Path("/proc/meminfo")
     if folder.is_relative_to(MEMORY) and (left := re.search(r"MemAvailable: +(\d+) kB", told.read_text())):
         return min(free, int(left[1]) * 1024)
@@ -40,14 +40,14 @@ def room(folder: Path) -> int:
 
 
 def compile_once(folder: Path) -> None:
-    """Where Python may leave nothing beside the code, what a run's many processes compile is kept in its folder."""
+    """If bytecode writing is disabled, enable it with a cache in the run's folder."""
     if os.environ.pop("PYTHONDONTWRITEBYTECODE", None):
         os.environ["PYTHONPYCACHEPREFIX"] = sys.pycache_prefix = str(folder / "bytecode")
         sys.dont_write_bytecode = False
 
 
 def remove(folder: Path) -> None:
-    """End what the run started, then take its folder away."""
+    """Stop the run's PostgreSQL server and delete its folder."""
     from support import postgres
 
     postgres.stop(folder)
@@ -56,17 +56,18 @@ def remove(folder: Path) -> None:
 
 @contextmanager
 def turn(folder: Path, name: str) -> Iterator[None]:
-    """One worker at a time for `name`."""
+    """Hold the cross-process file lock `name` during the block."""
     with (folder / f"{name}.lock").open("a") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield
 
 
 def _dead(folder: Path) -> bool:
+    """Return whether the process that created a run folder no longer exists."""
     try:
         os.kill(int((folder / "owner").read_text()), 0)
     except ProcessLookupError:
         return True
-    except (OSError, ValueError):  # somebody else's, or being made at this moment
+    except (OSError, ValueError):  # another user's, or still being created
         return False
     return False

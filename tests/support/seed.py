@@ -1,7 +1,7 @@
-"""A database for the tests that walk every page: a played year, and the next one in its deliberation.
+"""A template database for tests that visit every page: one complete year and the next in deliberation.
 
-The next year has what a smooth year lacks: a draft, an offer to merge, an open question, an objection, a finding,
-a supervisor's visit. Made once per run; one place to grow it.
+The second year adds what a smooth one lacks, such as a draft, a merge offer, an open question, an objection and a
+finding.
 """
 
 from __future__ import annotations
@@ -27,19 +27,19 @@ NEXT_YEAR_BEGAN = datetime.fromisoformat("2027-01-11T09:00+08:00")
 
 
 def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
-    """A fresh database with all of it; its keys and files come into `home`."""
+    """Return the URL of a fresh copy of the seeded database, copying its keys and files into `home`."""
     seeded = databases.fresh("sqlite", NAME, partial(fill, databases, folder))
     shutil.copytree(_home(folder), home, dirs_exist_ok=True)
     return seeded if kind == "sqlite" else databases.fresh(kind, NAME, partial(year.copy, seeded))
 
 
 def left(folder: Path) -> datetime:
-    """When the seed was left."""
+    """Return the seeded database's current time."""
     return datetime.fromisoformat((folder / "seed-left").read_text())
 
 
 def fill(databases: Databases, folder: Path, url: str) -> None:
-    """Take the year that was played, and play on."""
+    """Fill the database at `url` with the simulated year and the start of the next."""
     played = year.url(databases, "sqlite", folder, _home(folder))
     shutil.copyfile(played.removeprefix("sqlite:///"), url.removeprefix("sqlite:///"))
     at = go_on(url, _home(folder), year.ended(folder))
@@ -47,7 +47,7 @@ def fill(databases: Databases, folder: Path, url: str) -> None:
 
 
 def go_on(url: str, home: Path, at: datetime) -> datetime:
-    """The next year in the database at `url`, up to its deliberation; when that is."""
+    """Simulate the next year up to deliberation in the database at `url`, and return the time reached."""
     with continued(home, url, at) as stage:
         stage.go(NEXT_YEAR_BEGAN, timedelta(days=90))
         following = Year(stage, NEXT_YEAR_BEGAN.year)
@@ -64,6 +64,7 @@ def go_on(url: str, home: Path, at: datetime) -> datetime:
 
 
 def _screen_with_an_objection(stage: Stage, following: Year) -> None:
+    """Screen the cycle's proposals, file an objection to their notice and let the notice run out."""
     for code in following.codes:
         proposing.screen(stage, code, reason="要件齐全，不在负面清单内。")
     notice = f"{following.code}-D1"
@@ -75,6 +76,7 @@ def _screen_with_an_objection(stage: Stage, following: Year) -> None:
 
 
 def _what_a_smooth_year_lacks(stage: Stage, going: list[str]) -> None:
+    """Add a draft, an open question, a merge offer and a name change request."""
     from micro_projects.community.people import queries as people
     from micro_projects.community.people.requests import actions as asking
     from micro_projects.community.places import queries as places
@@ -104,10 +106,11 @@ def _what_a_smooth_year_lacks(stage: Stage, going: list[str]) -> None:
 
 
 def _raise(stage: Stage) -> None:
-    """An auditor finds something in what was built."""
+    """Record an auditor's finding on a completed project."""
     code = f"{COMMUNITY}-{year.BEGAN.year}-001"
     stage.by("auditor").submit(f"/findings/new/project/{code}", severity="defect", text="扶手有毛刺。")
 
 
 def _home(folder: Path) -> Path:
+    """Return the template's data folder within the run's folder."""
     return folder / "seed-home"

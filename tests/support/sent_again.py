@@ -1,6 +1,6 @@
-"""Pages that answer a form themselves, and what holds when somebody loads one again: the browser sends the form again.
+"""Check that reloading a page rendered in response to a POST is harmless.
 
-The client does so after each such answer in whatever state a test brought it about (`reloaded`).
+The test client resends each such request (`reloaded`).
 """
 
 from __future__ import annotations
@@ -16,30 +16,32 @@ founding.check founding.check_added founding.check_typed neighbourhood.where peo
 projects.contract_text voting.code_step voting.find_at_booth voting.find_for_letter voting.look_up voting.paper_find
 voting.paper_upload_check voting.review voting.simulate
 """
-"""Sent again they show the same: nothing is written, or only what a second press confirms."""
+"""Endpoints that show the same again and write nothing without confirmation."""
 HANDS_OUT_A_FILE = """
 audits.open_file bank.take_file delivery.print_slips evaluations.slips people.print_slip people.print_slips voting.paper_print
 voting.print_again voting.print_letters voting.print_one voting.sheet
 """
-"""The page stays where it is; the file is kept nowhere."""
+"""Endpoints that respond with a download that is not stored."""
 SHOWS_A_SECRET = """
 audits.unmask conduct.read_hidden neighbourhood.reveal notices.identity notices.reveal_redaction projects.quote
 voting.take bank.read_lines
 """
-"""In no address, no session; looking again is another look, and journalled as one. A quotation is sealed once:
-sent again it is refused."""
+"""Endpoints that reveal a secret without putting it in a URL or session.
+
+Each view is audited; a resent bid is refused.
+"""
 FOR_PROGRAMS = "notices.cosign neighbourhood.send_answer oversight.send_check oversight.send_visit"
-"""Asked by a script or a witness, never loaded by a person."""
+"""Endpoints called only by scripts or witnesses."""
 LISTED = " ".join((ONLY_LOOKS, HANDS_OUT_A_FILE, SHOWS_A_SECRET, FOR_PROGRAMS)).split()
 
 _COUNTED = frozenset({"audits.unmask", "conduct.read_hidden", "voting.simulate"})
-"""Each look is counted, a reload too."""
+"""Endpoints that count each view, including reloads."""
 _SHOWN = frozenset(f"{ONLY_LOOKS} {SHOWS_A_SECRET}".split()) - _COUNTED - {"projects.quote"}
 _WRITES = ("INSERT", "UPDATE", "DELETE")
 
 
 def is_shown(app: Any, response: Any) -> bool:
-    """Whether a page of ours answered a form, and a reload shall show it again."""
+    """Return whether the response is an HTML page, rendered for a POST, that a reload should reproduce."""
     if response.request.method != "POST" or response.status_code != 200 or response.mimetype != "text/html":
         return False
     endpoint, _ = app.url_map.bind("").match(response.request.path, "POST")
@@ -47,7 +49,7 @@ def is_shown(app: Any, response: Any) -> bool:
 
 
 def reloaded(response: Any, send: Any) -> None:
-    """Load it again: the same is read, and nothing is done but that the look is journalled."""
+    """Resend the request and assert that it shows the same text and writes only audit entries."""
     environ = response.request.environ
     environ["wsgi.input"].seek(0)
     with counted() as asked:
@@ -59,5 +61,6 @@ def reloaded(response: Any, send: Any) -> None:
 
 
 def _read(response: Any) -> list[str]:
+    """Return the words of a response's ``main`` element."""
     main = response.get_data(as_text=True).partition("<main")[2].partition("</main>")[0]
     return html.unescape(re.sub(r"<[^>]+>", " ", main)).split()

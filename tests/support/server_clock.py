@@ -1,4 +1,4 @@
-"""The clock of a PostgreSQL server that a test has for itself: set it, and its machine's stays as it is."""
+"""Shift the clock of a test's own PostgreSQL server with libfaketime."""
 
 from __future__ import annotations
 
@@ -8,13 +8,17 @@ from pathlib import Path
 
 
 def settable(cluster: Path) -> Callable[[str], None] | None:
-    """Before the cluster starts: what sets its clock, to ``-8h`` or ``+0``; None when this machine has no libfaketime."""
+    """Return a function that sets the cluster's clock offset, or None without libfaketime.
+
+    Call it before the cluster starts.
+    """
     library = next(Path("/usr/lib").glob("*/faketime/libfaketime.so.1"), None)
     if library is None:
         return None
     file = cluster / "clock"
 
     def set_clock(offset: str) -> None:
+        """Set the server's clock offset, such as ``-8h`` or ``+0``."""
         file.write_text(offset)
 
     set_clock("+0")

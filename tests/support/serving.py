@@ -1,4 +1,4 @@
-"""A real `serve`: its own processes, on a port of their own, which can be killed outright and started again."""
+"""Run `micro-projects serve` as real processes that a test can kill and restart."""
 
 from __future__ import annotations
 
@@ -18,16 +18,16 @@ from support.code import ROOT
 from support.forked import Forked, command
 
 PATIENCE = 300
-"""Seconds for what takes one or two on an idle machine."""
+"""Timeout in seconds, generous enough for a busy host."""
 COMMAND = "from micro_projects.cli.main import attach; attach()()"
-"""For `python -c`: the program's command in a process started anew."""
+"""Code for `python -c` that runs the CLI in a new process."""
 
 
 class Served:
-    """`serve` in a process group of its own; `environment` as for settings, `at` what time it is there."""
+    """A `serve` process group on a free port, with the settings `environment` and its clock near `at`."""
 
     command: tuple[str, ...] = ()
-    """How the program is started; without one it is forked from this process, which has it loaded."""
+    """The command that starts the application; if empty, this process is forked."""
     folder = ROOT
 
     def __init__(self, environment: dict[str, str], log: Path, at: datetime | None = None) -> None:
@@ -49,16 +49,17 @@ class Served:
         self._process: subprocess.Popen[bytes] | Forked | None = None
 
     def now(self) -> datetime:
-        """What time it is there."""
+        """Return the server's current time."""
         return datetime.now(UTC) + self.offset
 
     def start(self) -> None:
-        """Start it, and wait until it answers."""
+        """Start the server and wait until it responds."""
         self._process = self._anew() if self.command else self._forked()
         if not self.answers(PATIENCE):
             raise RuntimeError("serve did not start:\n" + self.log.read_text()[-4000:])
 
     def _anew(self) -> subprocess.Popen[bytes]:
+        """Start the server as a new process with `command`."""
         with self.log.open("ab") as log:
             return subprocess.Popen(
                 [*self.command, "serve"],
@@ -71,10 +72,11 @@ class Served:
             )
 
     def _forked(self) -> Forked:
+        """Start the server by forking this process."""
         return Forked(partial(command, "serve"), self.environment, log=self.log, leads=True)
 
     def answers(self, seconds: float) -> bool:
-        """Whether it answers within `seconds`."""
+        """Return whether the health check succeeds within `seconds`."""
         until = time.monotonic() + seconds
         while time.monotonic() < until:
             try:
@@ -88,14 +90,15 @@ class Served:
         return False
 
     def kill(self) -> None:
-        """Every process of it, at once, without a word: as when the power goes."""
+        """Kill all of the server's processes, simulating a power cut."""
         self._end(signal.SIGKILL)
 
     def stop(self) -> int:
-        """Ask it to end; its exit code."""
+        """Stop the server gracefully and return its exit code."""
         return self._end(signal.SIGTERM, only_first=True)
 
     def _end(self, how: signal.Signals, *, only_first: bool = False) -> int:
+        """Signal the server's process group, or only its leader, and return the exit code."""
         process = self._process
         if process is None:
             return 0

@@ -1,4 +1,4 @@
-"""A stage on which a founded district's story is played, whose database is kept for other tests."""
+"""Create a demo `Stage` for building template databases."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 @contextmanager
 def staged(home: Path, url: str, at: datetime) -> Iterator[Stage]:
-    """Found the district in the empty database at `url` at the instant `at`; its keys and files are in `home`."""
+    """Set up the demo district in the empty database at `url` and yield a `Stage` at time `at`."""
     from micro_projects.community.people.actions import hash_password
     from micro_projects.demo.founding import found
     from micro_projects.extensions import db
@@ -34,7 +34,7 @@ def staged(home: Path, url: str, at: datetime) -> Iterator[Stage]:
 
 @contextmanager
 def continued(home: Path, url: str, at: datetime) -> Iterator[Stage]:
-    """Go on at the instant `at` with the story whose database is at `url`."""
+    """Yield a `Stage` at time `at` for the existing database at `url`."""
     from micro_projects.app import create_app
     from micro_projects.demo.filling import browser
     from micro_projects.demo.stage import Stage

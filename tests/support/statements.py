@@ -1,4 +1,4 @@
-"""Counting the statements a request asks of the database: a page costs the same however much there is."""
+"""Count the SQL statements that a request runs."""
 
 from __future__ import annotations
 
@@ -10,17 +10,18 @@ from sqlalchemy import event
 from sqlalchemy.engine import Engine
 
 VISITOR, SIGNED_IN = 8, 12
-"""How many questions most pages may ask."""
+"""Query budgets for most pages."""
 _FREE = ("BEGIN", "COMMIT", "ROLLBACK", "PRAGMA", "SAVEPOINT", "RELEASE")
-"""Said by the connection itself, not asked by a page."""
+"""Transaction and connection statements, which are not counted."""
 
 
 @contextmanager
 def counted() -> Iterator[list[str]]:
-    """Every statement asked while this runs, in order."""
+    """Yield a list that collects the SQL statements executed during the block."""
     asked: list[str] = []
 
     def hear(connection: Any, cursor: Any, statement: str, *more: Any) -> None:
+        """Record a statement unless it is in `_FREE`."""
         if not statement.lstrip().upper().startswith(_FREE):
             asked.append(" ".join(statement.split()))
 

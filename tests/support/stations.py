@@ -1,7 +1,7 @@
-"""The played year (`year.py`) at stations people stand at: each a data folder, copied to be served.
+"""Snapshots of the simulated year (`year.py`) at several stages, which can be copied and served.
 
-`proposing` (ideas come in) · `noticed` (D1 runs) · `talking` (being deliberated) · `session` (the council votes) ·
-`voting` (the round is open, 20 voted) · `over` (the whole year, as `played` makes it).
+The stages are `proposing`, `noticed` (D1 is running), `talking` (deliberation), `session` (the council is voting),
+`voting` (20 ballots cast) and `over`.
 """
 
 from __future__ import annotations
@@ -35,16 +35,17 @@ STATIONS = {
     "/sessions/FT-LH-2026-S02": "session",
     f"/rounds/{ballot.ROUND}": "voting",
 }
-"""Where people stand on the way to the vote → the name under which that moment is kept."""
+"""Snapshot names, by the path passed to `Stage.stand`."""
 
 
 def keeping(run: Path, url: str, stage: Stage) -> Callable[[str], object]:
-    """For `Stage.stand`: keeps the data folder and the database at `url` when people come to a station first."""
+    """Return a `Stage.stand` callback that snapshots the data folder and database at each stage."""
     shutil.rmtree(run / "stations", ignore_errors=True)  # half made by a worker that failed
     return partial(_keep, run, url, stage)
 
 
 def _keep(run: Path, url: str, stage: Stage, path: str) -> None:
+    """Snapshot the data folder, database and time if `path` marks a stage not yet saved."""
     kept = run / "stations" / STATIONS.get(path, "")
     if path not in STATIONS or kept.exists():
         return
@@ -57,7 +58,7 @@ def _keep(run: Path, url: str, stage: Stage, path: str) -> None:
 
 @contextlib.contextmanager
 def served(run: Path, name: str, copy: Path) -> Iterator[str]:
-    """The address of an application at a station, served on a free port from `copy`, a folder that is not there yet."""
+    """Serve a copy of the stage `name` from the new folder `copy` and yield its base URL."""
     from werkzeug.serving import make_server
 
     databases = Databases(run)
@@ -76,12 +77,14 @@ def served(run: Path, name: str, copy: Path) -> Iterator[str]:
 
 
 def _over(run: Path, databases: Databases, copy: Path) -> Flask:
+    """Return an application on a copy of the complete year."""
     copy.mkdir(parents=True)
     url = year.url(databases, "sqlite", run, copy)
     return _app(copy, url, year.ended(run))
 
 
 def _at(run: Path, databases: Databases, name: str, copy: Path) -> Flask:
+    """Return an application on a copy of the snapshot `name`, applying its extra steps on first use."""
     kept = run / "stations" / name
     ballot.opening(databases, run)
     with rundir.turn(run, "stations"):
@@ -98,6 +101,7 @@ def _at(run: Path, databases: Databases, name: str, copy: Path) -> Flask:
 
 
 def _app(home: Path, url: str, at: datetime) -> Flask:
+    """Create a demo-mode application with its clock at `at`."""
     from config import from_environment
     from micro_projects.app import create_app
     from micro_projects.extensions import db
@@ -116,6 +120,7 @@ def _app(home: Path, url: str, at: datetime) -> Flask:
 
 
 def _let_go(app: Flask) -> None:
+    """Close the application's database session and connections."""
     from micro_projects.extensions import db
 
     with app.app_context():
@@ -125,7 +130,7 @@ def _let_go(app: Flask) -> None:
 
 
 def _some_say_yes(stage: Stage) -> None:
-    """Six members have answered to the motion being voted on."""
+    """Record six yes votes on the motion being voted on."""
     from micro_projects.demo import meeting
 
     code = "FT-LH-2026-S02"
@@ -138,7 +143,7 @@ def _some_say_yes(stage: Stage) -> None:
 
 
 def _some_vote(stage: Stage) -> None:
-    """Ten hours later twenty residents have voted."""
+    """Advance ten hours and cast twenty ballots."""
     from micro_projects.demo import resolving
 
     code = ballot.ROUND
@@ -149,4 +154,4 @@ def _some_vote(stage: Stage) -> None:
 
 
 FINISHED = {"session": _some_say_yes, "voting": _some_vote}
-"""What is done at a station before it is looked at, which the year goes on without."""
+"""Extra steps applied to a stage's snapshot only."""

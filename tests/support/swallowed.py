@@ -1,4 +1,4 @@
-"""The clock, the signer and the messenger log what fails and go on: in a test that would pass unnoticed."""
+"""Fail tests on errors that background workers only log."""
 
 from __future__ import annotations
 
@@ -13,12 +13,13 @@ class _Errors(logging.Handler):
         self.said: list[str] = []
 
     def emit(self, record: logging.LogRecord) -> None:
+        """Store the formatted log record."""
         self.said.append(self.format(record))
 
 
 @contextmanager
 def nothing() -> Iterator[None]:
-    """Fails with the first error that the program logged meanwhile, in this process."""
+    """Fail at the end of the block if the application logged an error in this process."""
     errors, ours = _Errors(), logging.getLogger("micro_projects")
     ours.addHandler(errors)
     try:

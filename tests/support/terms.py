@@ -1,4 +1,4 @@
-"""Staff change: a term ends, another begins, as an administrator registers it."""
+"""Test helpers that start and end staff roles as the administrator."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from micro_projects.web.transactions import begin_write
 
 
 def leaves(founded, login: str, role: str, in_days: int = 0) -> None:
-    """From today, or so many days later."""
+    """End the role of `login` in `in_days` days."""
     with begin_write() as now:
         for held in queries.holdings(founded.actor(login, now).id, now):
             if held.role == role:
@@ -23,7 +23,7 @@ def leaves(founded, login: str, role: str, in_days: int = 0) -> None:
 
 
 def takes_office(founded, login: str, role: str, place: str, in_days: int = 0) -> None:
-    """In the place of that code, without an end."""
+    """Give `login` an open-ended role in the area coded `place`, starting in `in_days` days."""
     with begin_write() as now:
         by, who = founded.actor("admin", now), founded.actor(login, now).id
         first = now.astimezone(ZONE).date() + timedelta(days=in_days)

@@ -1,8 +1,6 @@
-"""Twenty lives of projects, played once per run over the pages people use, and kept for the tests that look at them.
+"""A template database of twenty project scenarios, simulated through the pages once per run.
 
-They are played on PostgreSQL, in a database that was migrated as a real one is; the year of `year.py` on SQLite.
-
-What befalls each stands in a row (`Life`); everybody goes through a step together, so that time passes once for all.
+It uses a migrated PostgreSQL database. Each scenario is a `Life`; all take each step together, so time passes once.
 """
 
 from __future__ import annotations
@@ -28,7 +26,7 @@ BEGAN = datetime.fromisoformat("2026-01-12T09:00+08:00")
 
 
 class Money(NamedTuple):
-    """What a project had and what became of it when its cycle ended, in yuan, worked out by hand."""
+    """A project's expected amounts at the end of its cycle, in yuan, calculated by hand."""
 
     public: int
     """Resolved, and added by variations."""
@@ -41,7 +39,7 @@ class Money(NamedTuple):
 
 
 class Life(NamedTuple):
-    """One project: what was resolved, what was signed, what befalls it, how it ends. Amounts are whole yuan."""
+    """One project scenario: its amounts in yuan, its incidents and its final state."""
 
     title: str
     kind: str
@@ -52,26 +50,27 @@ class Life(NamedTuple):
     parts: tuple[int, ...]
     """What is paid for each milestone, before variations."""
     befalls: str
-    """Words, each of which some step of the play knows."""
+    """Space-separated incident keywords, some as ``keyword:amount``."""
     ends: str
     money: Money
 
     def has(self, *words: str) -> bool:
-        """Whether one of these befalls it."""
+        """Return whether the scenario includes any of these incident keywords."""
         return not set(words).isdisjoint(self._said())
 
     def yuan(self, word: str) -> int:
-        """The amount after a word's colon."""
+        """Return the amount attached to an incident keyword."""
         return int(self._said()[word])
 
     def _said(self) -> dict[str, str]:
+        """Parse the incidents into keyword to amount text."""
         parted = (word.partition(":") for word in self.befalls.split())
         return {word: amount for word, _, amount in parted}
 
 
 @dataclass(slots=True)
 class Played:
-    """A life on the stage."""
+    """A scenario with the state of its project during the simulation."""
 
     life: Life
     code: str
@@ -81,7 +80,7 @@ class Played:
 
     @property
     def path(self) -> str:
-        """Its public page."""
+        """The URL path of the project's page."""
         return f"/projects/{self.code}"
 
 
@@ -90,30 +89,31 @@ Scene = Callable[["Stage", Cast], None]
 
 
 def among(cast: Cast, *words: str) -> Cast:
-    """Those whom one of these befalls."""
+    """Return the projects whose scenario includes any of these incident keywords."""
     return [one for one in cast if one.life.has(*words)]
 
 
 def scenes() -> Sequence[Scene]:
-    """All that happens after the approval, in order."""
+    """Return the simulation steps that follow approval, in order."""
     from support import twenty_building, twenty_buying, twenty_ending
 
     return (*twenty_buying.SCENES, *twenty_building.SCENES, *twenty_ending.SCENES)
 
 
 def url(databases: Databases, lives: Sequence[Life], folder: Path, home: Path) -> str:
-    """A fresh database in which `lives` were played; its keys and files come into `home`."""
+    """Return the URL of a fresh database with `lives` simulated, copying its keys and files into `home`."""
     played = databases.fresh("postgres", "twenty", partial(_play, lives, folder))
     shutil.copytree(folder / "twenty-home", home, dirs_exist_ok=True)
     return played
 
 
 def ended(folder: Path) -> datetime:
-    """When it was all over: a year after most of it."""
+    """Return the time at which the simulation ended."""
     return datetime.fromisoformat((folder / "twenty-ended").read_text())
 
 
 def _play(lives: Sequence[Life], folder: Path, url: str) -> None:
+    """Migrate the database at `url` and simulate all scenarios while checking the ledger."""
     from micro_projects.ops import migrations
     from support import twenty_approving
     from support.ledger_watch import watched

@@ -1,6 +1,6 @@
-"""From the council's motion on the year to the sub-district's decisions: one vote over all twenty, resolved together.
+"""Take the twenty scenarios from opening the cycle to approval, with one vote for all.
 
-What is written before the vote is entered by the acts themselves; sessions, ballots and decisions are pages.
+Preparation calls actions directly; sessions, ballots and decisions go through the pages.
 """
 
 from __future__ import annotations
@@ -48,11 +48,11 @@ PACK = {
     "round_days": "3",
 }
 VOTERS = 16
-"""As many as the least turnout asks for."""
+"""The minimum turnout."""
 
 
 def approved(stage: Stage, lives: Sequence[Life]) -> Cast:
-    """Everybody's project, its money committed; but for those that the sub-district refuses."""
+    """Simulate the cycle up to the approval or refusal of every scenario, and return the projects."""
     _open(stage)
     cast = _proposed(stage, lives)
     _until(stage, cast, "deliberating")
@@ -76,7 +76,7 @@ def approved(stage: Stage, lives: Sequence[Life]) -> Cast:
 
 
 def _open(stage: Stage) -> None:
-    """C1: planned, moved, opened; then the proposing window begins."""
+    """Plan and open the cycle (C1) and advance to its proposal period."""
     begins = [_day(stage.clock.at, days) for days in PHASES.values()]
     dates = {name: f"{day:%Y-%m-%d}" for name, day in zip(PHASES, begins, strict=True)}
     moderator = stage.by("moderator")
@@ -90,11 +90,12 @@ def _open(stage: Stage) -> None:
 
 
 def _day(begun: datetime, days: int) -> datetime:
+    """Return 10:00 local time, `days` days after `begun`."""
     return datetime.combine((begun + timedelta(days=days)).astimezone(ZONE).date(), time(10), ZONE)
 
 
 def _proposed(stage: Stage, lives: Sequence[Life]) -> Cast:
-    """Each by another resident, seconded by the next, screened."""
+    """Submit, second and screen one proposal per scenario, and return them."""
     cast = []
     with stage.app.app_context():
         story = _story(stage)
@@ -109,11 +110,12 @@ def _proposed(stage: Stage, lives: Sequence[Life]) -> Cast:
 
 
 def _story(stage: Stage) -> Story:
+    """Return a proposal test `Story` for the stage's 2026 cycle."""
     return Story(stage.app, stage.clock, again(), cycles.cycle(COMMUNITY, 2026).id)
 
 
 def _each(stage: Stage, cast: Cast, do: Callable[[Actor, Proposal, datetime], None]) -> None:
-    """An officer's act about every proposal."""
+    """Call `do` as the officer on each proposal, one transaction each."""
     with stage.app.app_context():
         officer = _story(stage).as_("officer")
         for one in cast:
@@ -123,15 +125,20 @@ def _each(stage: Stage, cast: Cast, do: Callable[[Actor, Proposal, datetime], No
 
 
 def _price(officer: Actor, proposal: Proposal, now: datetime) -> None:
+    """Record the expert opinions on a proposal, priced at its estimate."""
     conditions.opine(officer, proposal, proposal.estimate, now)
 
 
 def _meet_conditions(officer: Actor, proposal: Proposal, now: datetime) -> None:
+    """Record all ballot conditions of a proposal."""
     conditions.meet(officer, proposal, now)
 
 
 def _until(stage: Stage, cast: Cast, state: str) -> None:
+    """Advance until all proposals are in `state`."""
+
     def there() -> bool:
+        """Return whether all proposals have reached the state."""
         with stage.app.app_context():
             return all(proposals.by_code(one.code).state == state for one in cast)
 
@@ -139,14 +146,14 @@ def _until(stage: Stage, cast: Cast, state: str) -> None:
 
 
 def _released(stage: Stage, one: Played) -> bool:
-    """Whether the notice of the residents' resolution lets a proposal go."""
+    """Return whether the result notice (D3) has released the proposal."""
     with stage.app.app_context():
         found = notices.newest(proposals.by_code(one.code).id, "D3")
         return found is not None and found[1].released_at is not None
 
 
 def _vote(stage: Stage, code: str, chosen: list[str]) -> None:
-    """P11: a few residents, who want all of it."""
+    """Have `VOTERS` residents vote for all `chosen` proposals and wait for the count (P11)."""
     stage.until(lambda: resolving.state_of(stage, code) == "open", 40, f"round {code} opens")
     for login in resolving.VOTERS[:VOTERS]:
         resolving.cast(stage, code, login, chosen)

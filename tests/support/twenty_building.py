@@ -1,4 +1,4 @@
-"""X5–X7 for twenty projects: work shown and looked at, changed, stopped, given up; paid by three people."""
+"""Construction steps for the twenty scenarios: milestones, variations, terminations and payments (X5–X7)."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ if TYPE_CHECKING:
 MONEY = f"/c/{COMMUNITY}/2026/money"
 
 
-# -- one payment, one milestone ----------------------------------------------------------------------------
+# Single payments and milestones
 
 
 def ask(stage: Stage, one: Played, what: str, amount: str, by: str = "") -> str:
-    """The contractor asks to be paid; the request's page."""
+    """Request a payment as the contractor (or `by`) and return the request's URL path."""
     login = by or one.contractor
     one.payments += 1
     stage.by(login).submit(
@@ -37,21 +37,21 @@ def ask(stage: Stage, one: Played, what: str, amount: str, by: str = "") -> str:
 
 
 def pay(stage: Stage, one: Played, what: str, amount: str, by: str = "") -> Page:
-    """Asked for, verified, released: three people."""
+    """Request, verify and release a payment as three different people."""
     page = ask(stage, one, what, amount, by)
     stage.by("worker2").submit(page, "/verify")
     return stage.by("finance").submit(page, "/release")
 
 
 def show(stage: Stage, one: Played, number: int) -> None:
-    """The contractor shows a milestone."""
+    """Deliver milestone `number` as the contractor."""
     stage.by(one.contractor).submit(
         f"{one.path}/milestones/{number}/deliver", "/deliver", text="按合同完成，合格证附后。"
     )
 
 
 def look(stage: Stage, one: Played, number: int, passed: str = "yes") -> None:
-    """A supervisor looks at it; what is good a worker confirms."""
+    """Inspect a milestone as a supervisor and, if it passes, verify it as a worker."""
     page = f"{one.path}/milestones/{number}"
     supervisor, worker = stage.by(one.supervisors[0]), stage.by("worker1")
     supervisor.submit(f"{page}/inspect", "/inspect", passed=passed, text="到现场看过。")
@@ -59,11 +59,11 @@ def look(stage: Stage, one: Played, number: int, passed: str = "yes") -> None:
         worker.submit(f"{page}/verify", "/verify", passed="yes", text="与合同一致。")
 
 
-# -- the scenes --------------------------------------------------------------------------------------------
+# Simulation steps
 
 
 def begin(stage: Stage, cast: Cast) -> None:
-    """Advances are paid; rain stops one site on its second day."""
+    """Pay the advances and suspend the projects marked ``suspended``."""
     for one in cast:
         if one.life.advance:
             pay(stage, one, "advance", str(one.life.advance))
@@ -75,7 +75,7 @@ def begin(stage: Stage, cast: Cast) -> None:
 
 
 def first_milestones(stage: Stage, cast: Cast) -> None:
-    """What has more than one milestone has its first one done and paid; four payments do not go smoothly."""
+    """Complete and pay the first milestone of multi-milestone projects, including four kinds of payment incident."""
     stage.pass_days(8)
     working = [one for one in cast if len(one.life.parts) > 1 and not one.life.has("suspended")]
     for one in working:
@@ -97,13 +97,13 @@ def first_milestones(stage: Stage, cast: Cast) -> None:
 
 
 def _returned(stage: Stage, one: Played, amount: str) -> None:
-    """The wrong invoice: back to the contractor, who asks again."""
+    """Request a payment and have it returned for a wrong invoice."""
     page = ask(stage, one, "milestone:1", amount)
     stage.by("worker2").submit(f"{page}/return", "/return", reason="发票抬头写错了，请重开。")
 
 
 def _reversed(stage: Stage, one: Played, amount: str) -> None:
-    """The bank sends it back; somebody else sees the money in the account; it is paid again."""
+    """Reverse the latest payment as bounced by the bank, then pay it again."""
     page = f"{one.path}/payments/{one.payments}"
     stage.by("finance").submit(f"{page}/reverse", "/reverse", cause="bank", reason="收款账号少写一位。")
     stage.by("officer").submit(f"{page}/reverse/confirm", "/confirm")
@@ -111,7 +111,7 @@ def _reversed(stage: Stage, one: Played, amount: str) -> None:
 
 
 def _frozen(stage: Stage, one: Played, amount: str) -> None:
-    """A court stops the project's money; once it lets go the same request is paid."""
+    """Check that a court freeze blocks a payment, then lift it and release the payment."""
     stage.by("district").submit(
         f"{MONEY}/freezes/new", of=one.code, ground="court", document="（2026）粤0304执保58号"
     )
@@ -125,7 +125,7 @@ def _frozen(stage: Stage, one: Played, amount: str) -> None:
 
 
 def _held(stage: Stage, one: Played, amount: str) -> None:
-    """A supervisor found something and holds the payment until it is answered and looked at again."""
+    """Check that a supervisor's finding holds a payment, then close it and release the payment."""
     supervisor = stage.by(one.supervisors[0])
     found = supervisor.submit(
         f"/findings/new/project/{one.code}", severity="defect", text="膨胀螺丝有两颗没有拧紧。", hold="y"
@@ -139,14 +139,14 @@ def _held(stage: Stage, one: Played, amount: str) -> None:
 
 
 def _not_released(stage: Stage, path: str, why: str) -> None:
-    """Finance finds no button, and the reason in its place."""
+    """Assert that the payment page shows finance the reason `why` and no release button."""
     page = stage.by("finance").get(path)
     assert why in page.text, page.text
     assert not any(form.action.endswith("/release") for form in page.forms)
 
 
 def change(stage: Stage, cast: Cast) -> None:
-    """X6 and what ends early: small changes by the officer, large ones and terminations by the council first."""
+    """Simulate variations (X6), terminations and contractor replacement, with council votes where required."""
     for one in among(cast, "vary"):
         amount = one.life.yuan("vary")
         page = stage.by("worker1").get(f"{one.path}/vary")
@@ -183,11 +183,11 @@ def change(stage: Stage, cast: Cast) -> None:
 
 
 NEXT_CONTRACT = 19_000
-"""What the firm that takes over asks for the rest of the work."""
+"""The replacement contractor's price, in yuan."""
 
 
 def _replace(stage: Stage, cast: Cast) -> None:
-    """X3: what is verified was paid; another firm is found for the rest while the council meets."""
+    """End these projects' contracts, reclaim their advances and invite new bids (X3)."""
     opens = stage.clock.at + timedelta(days=2)
     for one in cast:
         why = {"fault": "nobody", "reason": "双方同意提前结束合同。"}
@@ -199,7 +199,7 @@ def _replace(stage: Stage, cast: Cast) -> None:
 
 
 def take_over(stage: Stage, cast: Cast) -> None:
-    """The next firm is awarded and signs; the rain has stopped."""
+    """Award and sign the replacement contracts and resume the suspended projects."""
     replaced = among(cast, "replaced")
     for one in replaced:
         stage.by("worker1").submit(f"{one.path}/procurement", "/procurement/open")
@@ -215,7 +215,7 @@ def take_over(stage: Stage, cast: Cast) -> None:
 
 
 def other_milestones(stage: Stage, cast: Cast) -> None:
-    """All the rest is shown; one milestone is sent back first. The last payment waits for the acceptance."""
+    """Complete the remaining milestones and pay all but the last; one is rejected first."""
     going = [one for one in cast if not one.life.has("given_up", "nobody_quotes")]
     left = {one.code: remaining(one) for one in going}
     for one in going:
@@ -233,7 +233,7 @@ def other_milestones(stage: Stage, cast: Cast) -> None:
 
 
 def remaining(one: Played) -> list[int]:
-    """Milestones of the contract in force that are not done yet."""
+    """Return the numbers of the current contract's milestones that are still open after the first step."""
     if one.life.has("replaced"):
         return [1]
     first = 1 if one.life.has("suspended") or len(one.life.parts) == 1 else 2

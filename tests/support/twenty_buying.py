@@ -1,4 +1,4 @@
-"""X1–X4 for twenty projects: money beside the public's, supervisors drawn, firms found (or not), contracts signed."""
+"""Procurement steps for the twenty scenarios: contributions, supervisors, bids and contracts (X1–X4)."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ if TYPE_CHECKING:
 FIRMS = (1, 2, 3, 4)
 WEIGHTS = {1: (100,), 2: (40, 60), 3: (30, 30, 40)}
 LASTS, LATE = 80, 30
-"""Days a contract lasts; of one that will be late. Work is shown on the 40th day (`twenty_ending`)."""
+"""Contract durations in days: normal, and for projects that finish late on day 40 (`twenty_ending`)."""
 
 
 def register_firms(stage: Stage, cast: Cast) -> None:
-    """Four firms that have nothing to do with each other."""
+    """Register four unrelated contractors."""
     for n in FIRMS:
         stage.by(f"contractor{n}").submit(
             "/contractor",
@@ -40,7 +40,7 @@ def register_firms(stage: Stage, cast: Cast) -> None:
 
 
 def invite(stage: Stage, cast: Cast) -> None:
-    """Residents put themselves forward as supervisors; others pay too; firms quote, where there are any."""
+    """Drop refused projects, add volunteers and contributions, invite bids and submit them."""
     cast[:] = [one for one in cast if not one.life.has("refused")]
     for n, one in enumerate(cast):
         for k in (21 + 2 * n, 22 + 2 * n):
@@ -58,19 +58,20 @@ def invite(stage: Stage, cast: Cast) -> None:
 
 
 def _opening(stage: Stage, cast: Cast) -> datetime:
-    """Ten in the morning, when every firm had its time and residents had theirs."""
+    """Return a bid opening time late enough for all bidding and volunteering periods."""
     with stage.app.app_context():
         last = max(procurement_actions.earliest(projects.project(o.code), stage.clock.at) for o in cast)
     return max(last, stage.clock.at + timedelta(days=5)) + timedelta(hours=10)
 
 
 def _invite(stage: Stage, one: Played, path: str, opens: datetime) -> None:
+    """Submit the invitation to bid at `path` as the officer."""
     text = f"{one.life.title}：按立项文本报价，含材料、人工和一年质保。金额较小的只向一家询价。"
     stage.by("officer").submit(path, text=text, opens_at=f"{opens.astimezone(ZONE):%Y-%m-%dT%H:%M}")
 
 
 def _quotes(one: Played) -> dict[int, int]:
-    """Firm and price; the lowest wins, but for the one whose award will fall."""
+    """Return a scenario's bids as contractor number to price."""
     price, life = one.life.contract, one.life
     if life.has("nobody_quotes"):
         return {}
@@ -84,11 +85,12 @@ def _quotes(one: Played) -> dict[int, int]:
 
 
 def usual_firm(life: Life) -> int:
-    """Who is asked where one quotation is enough: the three in turn, a fourth for what will be given up."""
+    """Return the number of the contractor used for a single-bid scenario."""
     return 4 if life.has("given_up") else len(life.title) % 3 + 1
 
 
 def _quote(stage: Stage, one: Played, quotes: dict[int, int]) -> None:
+    """Submit each contractor's bid for a project."""
     for firm, amount in quotes.items():
         stage.by(f"contractor{firm}").submit(
             f"{one.path}/quote", "/quote", amount=str(amount), days="40", text="含材料、人工和一年质保。"
@@ -96,7 +98,7 @@ def _quote(stage: Stage, one: Played, quotes: dict[int, int]) -> None:
 
 
 def award(stage: Stage, cast: Cast) -> None:
-    """Opened before everybody and awarded; with too few quotations firms are invited again."""
+    """Open the bids and award the projects, inviting again where there are too few."""
     for one in cast:
         stage.by("worker1").submit(f"{one.path}/procurement", "/procurement/open")
         if one.life.has("too_few"):
@@ -113,25 +115,26 @@ def award(stage: Stage, cast: Cast) -> None:
 
 
 def invite_again(stage: Stage, one: Played, quotes: dict[int, int], opens: datetime) -> None:
-    """Firms are invited once more, and quote."""
+    """Invite bids again for a project and submit `quotes`."""
     _invite(stage, one, f"{one.path}/reinvite", opens)
     _quote(stage, one, quotes)
 
 
 def _choices(stage: Stage, one: Played) -> list[str]:
+    """Return the bidder choices on a project's award form."""
     page = stage.by("officer").get(f"{one.path}/award")
     return page.form("/award", frozenset({"contractor"})).choices["contractor"]
 
 
 def choose(stage: Stage, one: Played, which: int = 0) -> Page:
-    """Award one of the opened quotations, by its place in the list of prices."""
+    """Award the project to the bid at index `which` in price order."""
     return stage.by("officer").submit(
         f"{one.path}/award", "/award", contractor=_choices(stage, one)[which], reason="符合要求，价格合理。"
     )
 
 
 def draw_supervisors(stage: Stage, cast: Cast) -> None:
-    """X2: one evening's number for every project's lot."""
+    """Draw every project's supervisors with one public number (X2)."""
     due = stage.clock.at + timedelta(days=1)
     lots = [
         stage.by("worker1").submit(
@@ -152,7 +155,7 @@ def draw_supervisors(stage: Stage, cast: Cast) -> None:
 
 
 def object_to_awards(stage: Stage, cast: Cast) -> None:
-    """Another firm objects to an award; it is right, and the next quotation is chosen."""
+    """Uphold an objection to an award and choose the next bid; then award the re-invited projects."""
     for one in among(cast, "award_falls"):
         page = stage.by("contractor3").submit(
             f"/notices/{one.code}-E1/object",
@@ -175,7 +178,7 @@ def object_to_awards(stage: Stage, cast: Cast) -> None:
 
 
 def sign(stage: Stage, cast: Cast) -> None:
-    """X4: once every award stands; work begins the day after."""
+    """Wait for the award notices, sign the contracts and start work the next day (X4)."""
     signing = [one for one in cast if not one.life.has("nobody_quotes")]
     stage.until(lambda: all(let_go(stage, one, "E1") for one in signing), 20, "E1 lets go")
     for one in signing:
@@ -186,14 +189,14 @@ def sign(stage: Stage, cast: Cast) -> None:
 
 
 def let_go(stage: Stage, one: Played, kind: str) -> bool:
-    """Whether the newest notice of a kind lets a project go."""
+    """Return whether the newest notice of `kind` has released the project."""
     with stage.app.app_context():
         found = notices.newest(projects.project(one.code).id, kind)
         return found is not None and found[1].released_at is not None
 
 
 def contract(stage: Stage, one: Played, amount: int, advance: int, parts: tuple[int, ...]) -> None:
-    """Enter what was signed with whoever was awarded it."""
+    """Record a project's contract with its milestones, and remember the contractor's login."""
     today = stage.clock.at.astimezone(ZONE).date()
     ends = today + timedelta(days=LATE if one.life.has("late") else LASTS)
     page = stage.by("officer").get(f"{one.path}/contract")

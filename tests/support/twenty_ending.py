@@ -1,4 +1,4 @@
-"""X8–X11 for twenty projects: accepted, settled, judged by residents; the year ends; a year later the retention."""
+"""Closing steps for the twenty scenarios: acceptance, settlement, evaluation and retention (X8–X11)."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ DAYS_LATE = 10
 LAST_PAID = {"儿童活动角软垫": "19800", "楼道扶手椅": "13865"}
 """The last part less the penalty: ten days at 0.05 % of ¥40,000 are ¥200, of ¥27,000 ¥135."""
 ANSWERS = 10
-"""As few as a share is published of."""
+"""The minimum number of responses for a published result."""
 
 
 def accept(stage: Stage, cast: Cast) -> None:
-    """X8: shown as finished ten days after the two late ones should have been; then the last part is paid."""
+    """Accept the projects, `DAYS_LATE` days after the late ones were due, and make the last payments (X8)."""
     going = _finishing(cast)
     with stage.app.app_context():
         signed = projects.contract(projects.project(among(cast, "late")[0].code).id)
@@ -50,10 +50,12 @@ def accept(stage: Stage, cast: Cast) -> None:
 
 
 def _finishing(cast: Cast) -> Cast:
+    """Return the projects that are completed rather than terminated."""
     return [one for one in cast if not one.life.has("given_up", "nobody_quotes")]
 
 
 def _last_payment(one: Played) -> str:
+    """Return a project's last payment in yuan, allowing for replacement, variations and penalties."""
     if one.life.has("replaced"):
         return str(NEXT_CONTRACT)
     varied = one.life.yuan("vary") if one.life.has("vary") else 0
@@ -61,7 +63,7 @@ def _last_payment(one: Played) -> str:
 
 
 def _look(stage: Stage, one: Played, faults: int) -> None:
-    """Every item is looked at; `faults` of them fail, the first even twice."""
+    """Inspect all acceptance items, failing and rectifying `faults` of them, the first twice."""
     supervisor, path = stage.by(one.supervisors[0]), f"{one.path}/acceptance"
     listed = supervisor.get(f"{path}/cosign")
     items = sorted(listed.form("/cosign").choices, key=lambda name: int(name.removeprefix("item")))
@@ -79,6 +81,7 @@ def _look(stage: Stage, one: Played, faults: int) -> None:
 
 
 def _fail(stage: Stage, one: Played, item: str, how: str, **more: str) -> None:
+    """Fail an acceptance item with a photo, through the form ending in `how`."""
     photo = {"photo": ("fault.jpg", picture(one.code, 3), "image/jpeg")}
     stage.by(one.supervisors[0]).submit(
         f"{item}{how}", how, files=photo, text="盖板翘边，会绊倒人。", alt="翘起的盖板", **more
@@ -86,6 +89,7 @@ def _fail(stage: Stage, one: Played, item: str, how: str, **more: str) -> None:
 
 
 def _mend(stage: Stage, one: Played, item: str) -> None:
+    """Report an acceptance item as rectified, with a photo."""
     photo = {"photo": ("mended.jpg", picture(one.code, 7), "image/jpeg")}
     stage.by(one.contractor).submit(
         f"{item}/mend", "/mend", files=photo, text="已压平固定。", alt="压平的盖板"
@@ -93,7 +97,7 @@ def _mend(stage: Stage, one: Played, item: str) -> None:
 
 
 def settle(stage: Stage, cast: Cast) -> None:
-    """X9: most firms agree with the account; one says nothing, one disagrees to the end."""
+    """Settle the final accounts, including one with a silent contractor and one disputed (X9)."""
     going = _finishing(cast)
     stage.until(lambda: all(_state(stage, one) == "settling" for one in going), 20, "accounts are drafted")
     for one in going:
@@ -104,18 +108,19 @@ def settle(stage: Stage, cast: Cast) -> None:
     for one in going:
         if not one.life.has("silent_firm"):
             stage.by("finance").submit(f"{one.path}/settle", text="按合同和核实的工作决算。")
-    stage.pass_days(16)  # half of the time for settling is the firm's
+    stage.pass_days(16)  # wait out the contractor's time to respond
     for one in among(going, "silent_firm"):
         stage.by("finance").submit(f"{one.path}/settle", text="承接单位逾期没有回复，照草案决算。")
 
 
 def _state(stage: Stage, one: Played) -> str:
+    """Return the project's current state."""
     with stage.app.app_context():
         return projects.project(one.code).state
 
 
 def _dispute(stage: Stage, one: Played) -> None:
-    """¥135 for ten days late: the firm wants none, somebody who took no part leaves ¥100 of it."""
+    """Dispute a ¥135 delay penalty, have the district reduce it to ¥100 and pay the difference."""
     path, firm = f"{one.path}/account", stage.by(one.contractor)
     firm.submit(f"{path}/dispute", "/dispute", delay="有三天是等住户腾地方。")
     stage.by("officer").submit(f"{path}/answer", "/answer", delay="合同写明由承接单位协调。")
@@ -127,7 +132,7 @@ def _dispute(stage: Stage, one: Played) -> None:
 
 
 def judge(stage: Stage, cast: Cast) -> None:
-    """X10: drawn residents say whether it was solved; one project was not, of one too few say anything."""
+    """Evaluate the projects, including one unsolved and one with too few responses, and end the cycle (X10)."""
     going = _finishing(cast)
     evaluating.draw(stage, going)  # type: ignore[arg-type]  # it asks for their codes
     stage.until(lambda: all(_state(stage, one) == "evaluating" for one in going), 60, "residents are asked")
@@ -144,6 +149,7 @@ def judge(stage: Stage, cast: Cast) -> None:
 
 
 def _slips(stage: Stage, one: Played) -> Sequence[str]:
+    """Return the questionnaire numbers of drawn residents who have not evaluated the project."""
     with stage.app.app_context():
         made = evaluations.newest(projects.project(one.code).id)
         assert made is not None
@@ -151,12 +157,13 @@ def _slips(stage: Stage, one: Played) -> Sequence[str]:
 
 
 def _is_ended(stage: Stage) -> bool:
+    """Return whether the 2026 cycle has ended."""
     with stage.app.app_context():
         return cycles.cycle(COMMUNITY, 2026).state == "ended"
 
 
 def a_year_later(stage: Stage, cast: Cast) -> None:
-    """X11: what was kept back is paid to whoever earned it, and to nobody else."""
+    """Advance past the warranties and pay each retention to the contractor that earned it (X11)."""
     waiting = among(cast, "retention_back")
     with stage.app.app_context():
         until = max(projects.project(one.code).retention_until for one in waiting)  # type: ignore[type-var]

@@ -1,4 +1,4 @@
-"""Rounds that are voided, by the council or on an objection, in few lines."""
+"""Test helpers for voiding rounds, by council motion or upheld objection."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ from support.voting import Story
 
 
 def void(story: Story, ground: str = "channel") -> None:
-    """Moved and carried."""
+    """Void the story's round through a carried council motion."""
     with begin_write() as now:
         result_actions.ask_void(story.actor("council01"), story.round, ground, "有问题。", now)
         hooks.void_decided(story.round.id, "carry", story.actor("moderator"), now)
 
 
 def adopted(story: Story, ballots: list[list[str]]) -> Notice:
-    """The newest round from its opening to its D3."""
+    """Cast `ballots` in the newest round, count and adopt it, and return its result notice (D3)."""
     story.to(max(story.round.opens_at, story.clock.now()))
     story.cast_many(ballots)
     story.close()
@@ -36,19 +36,20 @@ def adopted(story: Story, ballots: list[list[str]]) -> Notice:
 
 
 def object_to(story: Story, notice: Notice, code: str = "", who: str = "resident02") -> Objection:
-    """Against one proposal, or else the procedure."""
+    """File and return an objection against the proposal `code`, or against the procedure if it is empty."""
     said = objections.Said(proposals.by_code(code).ref if code else None, "不合规定")
     with begin_write() as now:
         return objections.file_objection(story.actor(who), notice, said, now)
 
 
 def _handler(story: Story, made: Objection) -> Actor:
+    """Return the actor assigned to handle an objection."""
     officers = map(story.actor, ("officer", "officer2", "district"))
     return next(one for one in officers if one.id == made.handler_id)
 
 
 def take_up_last(story: Story, made: Objection) -> None:
-    """In the last hour, so that it stays open for long."""
+    """Acknowledge an objection in its last hour, so that it stays open as long as possible."""
     assert made.due_at is not None
     story.to(made.due_at - timedelta(hours=1))
     with begin_write() as now:
@@ -56,7 +57,7 @@ def take_up_last(story: Story, made: Objection) -> None:
 
 
 def uphold(story: Story, made: Objection, outcome: str = "procedure") -> None:
-    """Taken up if it is not yet, and upheld; the clock has not run."""
+    """Uphold an objection, acknowledging it first if needed, without running the scheduler."""
     by = _handler(story, made)
     with begin_write() as now:
         if made.state == "received":
@@ -65,7 +66,7 @@ def uphold(story: Story, made: Objection, outcome: str = "procedure") -> None:
 
 
 def approve(story: Story, code: str) -> None:
-    """The sub-district approves a winner."""
+    """Approve the selected proposal `code` as the officer and run the scheduler."""
     with begin_write() as now:
         ruling = decision_actions.Ruling(True, "街办〔2026〕1号", now.date(), "同意")
         decision_actions.decide(story.actor("officer"), proposals.by_code(code), ruling, now)

@@ -1,4 +1,4 @@
-"""A community's cycle up to the ballot, in few lines, for tests of voting and of what comes after."""
+"""A test helper that takes a community's cycle to and through the vote."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ CONDITIONS = ("risk", "legality", "consent", "maintainer")
 
 @dataclass
 class Story:
-    """The founded district and what happened in it so far."""
+    """Drives a cycle in the demo district by calling actions directly."""
 
     app: Flask
     clock: ManualClock
@@ -50,12 +50,12 @@ class Story:
     year: int = 2026
 
     def actor(self, login: str) -> Actor:
-        """Who signs in as `login`."""
+        """Return the actor for `login` at the current time."""
         return self.founded.actor(login, self.clock.now())
 
     @kept
     def to(self, at: datetime) -> None:
-        """Let time pass until `at`, the clock doing what is due."""
+        """Advance the clock to `at`, run scheduled jobs and sign the log."""
         self.clock.move_to(at)
         tick(self.app)
         sign_due(self.app)
@@ -64,11 +64,11 @@ class Story:
 
     @kept
     def pass_days(self, days: int) -> None:
-        """Day by day, as a running application would."""
+        """Advance one day at a time, running scheduled jobs after each."""
         for _ in range(days):
             self.to(self.clock.now() + timedelta(days=1))
 
-    # -- up to the ballot ------------------------------------------------------------------------------
+    # Up to the ballot
 
     @property
     def cycle(self) -> Cycle:
@@ -79,7 +79,7 @@ class Story:
 
     @kept
     def open_cycle(self, **pack: Any) -> Cycle:
-        """C1, its notice still running."""
+        """Plan and open the cycle with the rule overrides `pack`, and return it while its notice (C1) is running."""
         self.pack = replace(self.pack, **pack)
         start = self.clock.now()
         dates = {
@@ -97,13 +97,13 @@ class Story:
         return self.cycle
 
     def ask_for_ideas(self) -> None:
-        """Go to the morning after the pack's notice: residents are told that they may propose."""
+        """Advance to the morning after the rules' notice, when residents are invited to propose."""
         opens = notice_queries.newest(self.cycle.id, "C1")[0].gate_unconfirmed_at
         self.to(opens.astimezone(ZONE).replace(hour=9, minute=1) + timedelta(days=1))
 
     @kept
     def propose(self, title: str, yuan: int, who: str = "resident01") -> Proposal:
-        """A proposal whose D1 is posted."""
+        """Insert and return a proposal that has passed screening."""
         cycle, author = self.cycle, self.actor(who)
         with begin_write() as now:
             number = (db.session.scalar(select(func.max(Proposal.number))) or 0) + 1
@@ -149,7 +149,7 @@ class Story:
 
     @kept
     def deliberate(self, proposals: Sequence[Proposal]) -> None:
-        """Post D1, wait for its gate, begin."""
+        """Post the D1 notice for the proposals, wait for its release and start deliberation."""
         self.disclose("D1", proposals)
         self.wait_for("D1", proposals)
         with begin_write() as now:
@@ -159,7 +159,7 @@ class Story:
 
     @kept
     def advance(self, proposals: Mapping[str, int], conditions: Sequence[str] = CONDITIONS) -> list[Proposal]:
-        """Propose, deliberate, advance and post D2; P10's conditions met."""
+        """Create proposals from title to yuan, advance them with `conditions` met, post D2 and return them."""
         made = [self.propose(title, yuan) for title, yuan in proposals.items()]
         self.deliberate(made)
         with begin_write() as now:
@@ -171,7 +171,7 @@ class Story:
 
     @kept
     def disclose(self, kind: str, proposals: Sequence[Proposal]) -> Notice:
-        """Post a notice about proposals."""
+        """Post and return a notice of `kind` about the proposals."""
         refs = [p.ref for p in proposals]
         with begin_write() as now:
             return notice_actions.post_notice(
@@ -179,7 +179,7 @@ class Story:
             )
 
     def wait_for(self, kind: str, proposals: Sequence[Proposal]) -> None:
-        """Go to when the notice's gate is let go."""
+        """Advance until the notice of `kind` releases the proposals."""
         row = notice_queries.newest(proposals[0].id, kind)
         assert row is not None
         assert row[0].gate_unconfirmed_at is not None
@@ -188,13 +188,13 @@ class Story:
         assert all(row and row[1].released_at for row in rows), f"{kind} was not let go"
 
     def meet(self, proposals: Iterable[Proposal], conditions: Sequence[str], now: datetime) -> None:
-        """Conditions of P10."""
+        """Record the given ballot conditions for each proposal (P10)."""
         for proposal in proposals:
             condition_makers.meet(self.actor("officer"), proposal, now, conditions)
 
     @kept
     def freeze(self) -> Round:
-        """Go to when D2 is over, then on until the round is frozen."""
+        """Advance past the D2 notice until a round is frozen, and return it."""
         notice = notice_queries.of_cycle(self.cycle.id)[0]
         assert notice.gate_unconfirmed_at is not None
         self.to(notice.gate_unconfirmed_at)
@@ -204,7 +204,7 @@ class Story:
             self.pass_days(1)
         raise AssertionError("no round was frozen")
 
-    # -- voting ----------------------------------------------------------------------------------------
+    # Voting
 
     @property
     def round(self) -> Round:
@@ -213,31 +213,31 @@ class Story:
 
     @property
     def codes(self) -> list[str]:
-        """What is on its ballot."""
+        """The proposal codes on the newest round's ballot."""
         return list(queries.terms(self.round).costs)
 
     @kept
     def cast(self, login: str, *codes: str) -> None:
-        """One ballot."""
+        """Cast a ballot for `codes` as `login`."""
         by, round_ = self.actor(login), self.round
         with begin_write(shared=True) as now:
             actions.cast(by, round_, Ballot(tuple(codes)), "", now)
 
     @kept
     def cast_many(self, ballots: Sequence[Sequence[str]], first: int = 1) -> None:
-        """One ballot each for resident01, resident02, …"""
+        """Cast the ballots as consecutive residents, starting with number `first`."""
         for n, codes in enumerate(ballots, start=first):
             self.cast(f"resident{n:02d}", *codes)
 
     @kept
     def close(self) -> Round:
-        """Go to the closing minute; ballots are opened and counted in the same tick."""
+        """Advance to the round's close, which also counts it, and return the round."""
         self.to(self.round.closes_at)
         return self.round
 
     @kept
     def adopt(self) -> Round:
-        """The council's motion is carried; D3 follows by the clock."""
+        """Adopt the round's result by council motion, let the scheduler post D3 and return the round."""
         from micro_projects.voting.hooks import result_decided
 
         with begin_write() as now:

@@ -1,4 +1,4 @@
-"""Somebody with a browser before an installed application: opens pages, fills in their forms. Needs nothing of ours."""
+"""A form-filling HTTP client for installed releases; it imports nothing from the application."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ import httpx
 
 class _Apart(httpx.WSGITransport):
     def handle_request(self, request: httpx.Request) -> httpx.Response:
-        """One request, in a context of its own."""
+        """Run one request in an empty context."""
         return Context().run(super().handle_request, request)
 
 
 class Form(HTMLParser):
-    """One form of a page: where it goes, what it holds before anybody types, what can be chosen."""
+    """A parsed HTML form with its action, default values and choices."""
 
     def __init__(self, action: str) -> None:
         super().__init__()
@@ -28,7 +28,7 @@ class Form(HTMLParser):
         self._open = ""
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        """Note a control and what it holds."""
+        """Record a form control with its default value and choices."""
         at = {key: value or "" for key, value in attrs}
         name, kind = at.get("name", ""), at.get("type", "text" if tag == "input" else tag)
         if tag in ("select", "textarea"):
@@ -48,18 +48,18 @@ class Form(HTMLParser):
             self.values.setdefault(name, []).append(at.get("value", ""))
 
     def handle_data(self, data: str) -> None:
-        """What a text area holds."""
+        """Append text to the current textarea's value."""
         if self._open in self.values and self._open not in self.choices:
             self.values[self._open][0] += data.lstrip("\n")
 
     def handle_endtag(self, tag: str) -> None:
-        """A list or a text area is over."""
+        """End the current select or textarea."""
         if tag in ("select", "textarea"):
             self._open = ""
 
 
 class Page:
-    """One answer."""
+    """An HTTP response with its parsed forms."""
 
     def __init__(self, answer: httpx.Response) -> None:
         self.text, self.path, self.status = answer.text, answer.url.path, answer.status_code
@@ -73,24 +73,24 @@ class Page:
                 self.forms.append(form)
 
     def form(self, end: str = "", names: frozenset[str] = frozenset()) -> Form | None:
-        """The first form that goes to an address with this end and has these fields."""
+        """Return the first form whose action ends with `end` and that has all fields `names`, or None."""
         return next((f for f in self.forms if f.action.endswith(end) and names <= f.names), None)
 
 
 class Walker:
-    """One person's browser."""
+    """One user's in-process HTTP client."""
 
     def __init__(self, app: Any, base_url: str) -> None:
         self.client = httpx.Client(transport=_Apart(app=app), base_url=base_url, follow_redirects=True)
 
     def get(self, path: str) -> Page:
-        """Open a page."""
+        """Fetch a page and assert that its status is 200."""
         page = Page(self.client.get(path))
         assert page.status == 200, (path, page.status, page.text[-3000:])
         return page
 
     def submit(self, path: str | Page, end: str = "", files: Any = None, **fields: Any) -> Page:
-        """Fill in a page's form and send it; where it first shows what would be published, confirm that."""
+        """Submit a page's form with `fields`, confirm any publication preview and return the resulting page."""
         page = self.get(path) if isinstance(path, str) else path
         form = page.form(end, frozenset(fields) | frozenset(files or ()))
         assert form is not None, (

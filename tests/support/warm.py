@@ -1,8 +1,7 @@
-"""SQLite connections that outlive a test: a new one reads a thousand tables and guards first, and every statement anew.
+"""Reuse SQLite connections between tests, since a new one must parse the large schema and every statement.
 
-A test's database lies in a `Slot`, a folder that the next test gets too, written over. A connection that is closed
-waits there instead, if nothing was changed of it or of the tables; whoever connects next is given it. It is never
-used for a file that somebody else replaced, and never lives on beside another process.
+Each test database lives in a `Slot`, a folder that the next test overwrites. A closed connection is pooled there if
+its settings and the schema are unchanged. It is discarded if the file is replaced or another process starts.
 """
 
 from __future__ import annotations
@@ -24,24 +23,24 @@ _AS_TOLD = (
 )
 _TOLD = frozenset(f"PRAGMA {pragma}" for pragma in PRAGMAS)
 _WAL_HEADER = 96
-"""Bytes at the beginning of the ``-shm`` file; who finds them empty forgets all pages and reads the log anew."""
+"""Size of the ``-shm`` header; zeroing it makes connections drop their page cache."""
 _LOCKS = (("", 510, 0x40000002), ("-shm", 1, 128))
-"""What a connection holds while it is open (https://sqlite.org/walformat.html): file, bytes, from where."""
+"""The locks an open connection holds (https://sqlite.org/walformat.html): file suffix, length, offset."""
 
 _SLOTS: dict[str, Slot] = {}
 _TURN = threading.RLock()
 
 
 class Warm(sqlite3.Connection):
-    """Told once what every connection is told: told again, it would forget its statements."""
+    """A reusable connection that skips repeated setup, which would clear its statement cache."""
 
     slot: Slot
     as_told: object = None
-    """Its settings, and the version of its tables, when it was new."""
+    """Its settings and schema version when it was new."""
     used = False
 
     def execute(self, sql: str, *values: Any) -> sqlite3.Cursor:
-        """As always."""
+        """Execute a statement, skipping the setup pragmas if they were already applied."""
         if sql not in _TOLD:
             return super().execute(sql, *values)
         if self.as_told:
@@ -52,19 +51,19 @@ class Warm(sqlite3.Connection):
         return done
 
     def create_function(self, *given: Any, **named: Any) -> None:
-        """SQLAlchemy's own are there already."""
+        """Register a SQL function, unless the connection is being reused and has it already."""
         if not self.used:
             super().create_function(*given, **named)
 
     def close(self) -> None:
-        """Wait in the slot, or end."""
+        """Return the connection to its slot, which pools or closes it."""
         with _TURN:
             if self in self.slot.busy:
                 self.slot.busy.remove(self)
                 self.slot.take_back(self)
 
     def is_as_new(self) -> bool:
-        """Whether the next test could tell it from a new one; what it wrote is in the database's own file then."""
+        """Roll back, checkpoint if last in use, and return whether the connection is as good as new."""
         try:
             self.rollback()
             if self.execute(_AS_TOLD).fetchall() != self.as_told:
@@ -75,7 +74,7 @@ class Warm(sqlite3.Connection):
 
 
 class Slot:
-    """A folder for one database after the other."""
+    """A folder reused for successive test databases, with its pooled connections."""
 
     def __init__(self, folder: Path) -> None:
         folder.mkdir()
@@ -83,14 +82,16 @@ class Slot:
         self.idle: list[Warm] = []
         self.busy: set[Warm] = set()
         self.shared = False
-        """Whether another process may be at it."""
+        """Whether another process may be using the database."""
         self.tables = b""
         self.left: object = None
         self._locked: list[IO[bytes]] = []
         _SLOTS[str(folder.resolve())] = self
 
     def fill(self, source: Path, tables: bytes) -> None:
-        """Become a copy of `source`; connections wait on while its `tables` are those that they have read."""
+        """Overwrite the database with `source`, keeping pooled connections if the schema version `tables` is
+        unchanged.
+        """
         with _TURN:
             if self.left != self._stands() or not tables or tables != self.tables:
                 self.end_idle()
@@ -107,7 +108,7 @@ class Slot:
             self._leave()
 
     def connect(self, **named: Any) -> Warm:
-        """One that waits, else a new one."""
+        """Return a pooled connection, or a new one."""
         with _TURN:
             if not self.busy and self.idle and self.left != self._stands():
                 self.end_idle()
@@ -121,9 +122,9 @@ class Slot:
             return made
 
     def take_back(self, connection: Warm) -> None:
-        """Let it wait if it can."""
+        """Pool a released connection if it is reusable; otherwise close it and all pooled ones."""
         if self.tables and not self.shared and connection.is_as_new():
-            connection.execute("PRAGMA shrink_memory")  # it keeps no page of this database
+            connection.execute("PRAGMA shrink_memory")  # drop its cached pages
             connection.used = True
             self.idle.append(connection)
             if not self.busy:
@@ -133,12 +134,14 @@ class Slot:
             self.end_idle()
 
     def end_idle(self) -> None:
-        """Nobody waits any more."""
+        """Close all pooled connections."""
         while self.idle:
             sqlite3.Connection.close(self.idle.pop())
 
     def share(self) -> None:
-        """Another process may come. A file's locks go whenever this process closes it: ours are taken again."""
+        """Prepare for another process: close pooled connections and retake the file locks, which closing any handle
+        drops.
+        """
         self.end_idle()
         self.shared = True
         for ending, length, start in _LOCKS if self.busy else ():
@@ -147,7 +150,7 @@ class Slot:
                 fcntl.lockf(self._locked[-1], fcntl.LOCK_SH, length, start)
 
     def emptied(self) -> bool:
-        """Whether the next test can have it; otherwise it is gone."""
+        """Clean the slot and return True if the next test can reuse it; otherwise delete it and return False."""
         with _TURN:
             if self.idle and not (self.busy or self.shared):
                 for beside in self.folder.iterdir():
@@ -163,13 +166,14 @@ class Slot:
             return False
 
     def _leave(self) -> None:
-        """As if nobody were connected: whoever reads next believes the file alone."""
+        """Make pooled connections reread the database file, and record its current fingerprint."""
         if self.idle:
             with Path(f"{self.file}-shm").open("r+b") as shared:
                 shared.write(bytes(_WAL_HEADER))
         self.left = self._stands()
 
     def _stands(self) -> object:
+        """Return a fingerprint of the database and its write-ahead log, or None if either is missing."""
         try:
             found = [Path(f"{self.file}{ending}").stat() for ending in ("", "-wal")]
         except FileNotFoundError:
@@ -178,13 +182,13 @@ class Slot:
 
 
 def of(database: str) -> Slot | None:
-    """The slot that a file lies in."""
+    """Return the slot that holds this database file, or None."""
     folder, name = os.path.split(os.path.realpath(database))
     return _SLOTS.get(folder) if name == FILE else None
 
 
 def share_all() -> None:
-    """Before a process is started: SQLite's connections cross no fork."""
+    """Prepare every slot for a child process, since SQLite connections must not cross a fork."""
     with _TURN:
         for slot in _SLOTS.values():
             slot.share()

@@ -1,4 +1,4 @@
-"""Work is counted, not timed: the lines of Python that run are the same on a slow machine and a busy one."""
+"""Measure work by counting executed lines and calls, which unlike time does not depend on the host."""
 
 from __future__ import annotations
 
@@ -11,10 +11,11 @@ from types import CodeType
 
 @contextmanager
 def at_most(lines: int) -> Iterator[None]:
-    """Fail when what runs meanwhile in this thread, libraries included, takes more than so many lines."""
+    """Fail if the block executes more than `lines` lines of Python in this thread, libraries included."""
     run, before = 0, sys.gettrace()
 
     def count(frame, event, argument):
+        """Count line events as a trace function."""
         nonlocal run
         run += event == "line"
         return count
@@ -29,11 +30,12 @@ def at_most(lines: int) -> Iterator[None]:
 
 @contextmanager
 def called() -> Iterator[Counter[CodeType]]:
-    """How often each function is called meanwhile in this thread, by its `__code__`."""
+    """Yield a counter of the calls made in this thread during the block, keyed by code object."""
     seen: Counter[CodeType] = Counter()
     before = sys.getprofile()
 
     def note(frame, event, argument):
+        """Count call events as a profile function."""
         if event == "call":
             seen[frame.f_code] += 1
 

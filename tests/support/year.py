@@ -1,7 +1,6 @@
-"""A database in which a whole year was played: once per run, over the pages people use; copied for each test.
+"""A template database with a complete demo year, simulated through the pages once per run.
 
-It is played on SQLite. On PostgreSQL the same rows are copied in: what is tested there are the guards and
-doctor's statements, and nobody wants to wait for a second year.
+It is simulated on SQLite; for PostgreSQL the rows are copied, to save a second simulation.
 """
 
 from __future__ import annotations
@@ -25,7 +24,7 @@ BATCH = 500
 
 
 def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
-    """A fresh database with the played year; its keys and files come into `home`."""
+    """Return the URL of a fresh database with the simulated year, copying its keys and files into `home`."""
     played = databases.fresh("sqlite", "year", partial(play, folder))
     shutil.copytree(_home(folder), home, dirs_exist_ok=True)
     if kind == "sqlite":
@@ -34,12 +33,12 @@ def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
 
 
 def ended(folder: Path) -> datetime:
-    """When the year that was played was over."""
+    """Return the time at which the simulated year ended."""
     return datetime.fromisoformat((folder / "year-ended").read_text())
 
 
 def play(folder: Path, url: str) -> None:
-    """Take the year as it stands when residents may vote, and play on in the empty database at `url`."""
+    """Fill the empty database at `url` by continuing from the open vote to the end of the year."""
     from micro_projects.demo.ideas import LAST_YEAR
     from micro_projects.demo.year import Year
     from support import ballot
@@ -55,7 +54,7 @@ def play(folder: Path, url: str) -> None:
 
 
 def copy(played: str, empty: str) -> None:
-    """Every row of one database into another with the same tables; its triggers sleep meanwhile."""
+    """Copy all rows from the database URL `played` into the PostgreSQL database `empty`, with triggers disabled."""
     from micro_projects.extensions import db
 
     source, target = create_engine(played), create_engine(empty)
@@ -76,10 +75,12 @@ def copy(played: str, empty: str) -> None:
 
 
 def _batches(rows: Any) -> Iterator[list[dict[str, Any]]]:
+    """Yield rows as lists of up to `BATCH` dictionaries."""
     every = iter(rows)
     while batch := [dict(row) for row in islice(every, BATCH)]:
         yield batch
 
 
 def _home(folder: Path) -> Path:
+    """Return the template's data folder within the run's folder."""
     return folder / "year-home"

@@ -274,7 +274,7 @@ add_check_trigger(
     + _RESOLVED.format(D2=_SHOWN.format(kind="D2"), D3=_SHOWN.format(kind="D3")),
 )
 
-# Tables of the package that stand in files of their own.
+# Import the package's other model modules so that their tables are registered.
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise  # noqa: E402, F401
 from micro_projects.proposals.points.models import ProposalPoint  # noqa: E402, F401
 from micro_projects.proposals.similar.models import SimilarTerm  # noqa: E402, F401
