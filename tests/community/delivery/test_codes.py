@@ -18,8 +18,9 @@ from micro_projects.community.people.activation import message_actions, rules
 from micro_projects.community.people.activation import views as activation_views
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.requests import actions as request_actions
 from micro_projects.extensions import db
-from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.statements import counted
@@ -169,6 +170,24 @@ def test_a_forgotten_password_is_renewed_by_the_telephone_on_the_roll(client, ap
     client.post("/activate", data={"code": code_in(provider, "13900000001")})
     assert client.post("/activate/password", data={"login": "", "password": OWN}).status_code == 303
     assert client.get("/desk").status_code == 200
+
+
+def test_a_phone_changed_online_recovers_no_account_for_a_week(app, clock, residents, provider):
+    said = {"name": "周一", "national_id": "11010519491231002X", "phone": "13900000077"}
+    with begin_write() as now:
+        request_actions.change_phone(Actor(residents[0].id, "周一"), said["national_id"], said["phone"], now)
+    assert "手机号刚刚改过" in everything(app)
+    visitor, worker = app.test_client(), app.test_client()
+    assert visitor.post("/register", data=said).location == "/register/address"
+    assert db.session.query(Activation).count() == 0
+    visitor.post("/register/address", data={"place": "FT-LH", "household": "9-901"})
+    sign_in(worker)
+    token = re.search(r"/requests/([\w-]+)", worker.get("/c/FT-LH/requests").text)[1]
+    page = worker.get(f"/c/FT-LH/requests/{token}").text
+    assert "从网上改过手机号" in page
+    assert "拨打名册上原有的电话" not in page
+    clock.forward(timedelta(days=7, minutes=1))
+    assert app.test_client().post("/register", data=said).location.startswith("/activate")
 
 
 def test_a_new_telephone_shows_that_it_is_theirs(client, app, residents, provider):

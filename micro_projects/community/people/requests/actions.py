@@ -33,6 +33,10 @@ from micro_projects.web.i18n.messages import build_message
 
 VISITOR = Actor(None, "没有登录的居民")  # zh only
 REFUSED = N_("您申请的“%(what)s”未能办理：%(reason)s")
+PHONE_CHANGED = N_(
+    "您账号的手机号刚刚改过，%(days)d天内不能用它自助重设密码。"
+    "不是您本人改的，请马上换密码，并带身份证到社区服务窗口。"
+)
 LAPSED = N_(
     "您申请的“%(what)s”未能办理：六十天没有人核对，您填的内容已经删除。请带身份证到社区服务窗口办理。"
 )
@@ -202,7 +206,9 @@ def change_phone(by: Actor, national_id: str, phone: str, now: datetime) -> None
 
 
 def take_phone(by: Actor, phone: str, now: datetime) -> None:
-    """Store the actor's new, already verified phone number and audit the change."""
+    """Store the actor's new, already verified phone number, audit the change and notify them."""
     permit(by, "people.change_phone", 0, "")
     resident_actions.write_phone(by.id, phone, now)
     journal.write_audit_entry(by, "people.change_phone", None, now)
+    message = build_message(PHONE_CHANGED, days=request_rules.NEW_PHONE_WAIT.days)
+    people_hooks.notify_people.emit([by.id], message, url_for("people.account"), now)

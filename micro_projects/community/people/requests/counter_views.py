@@ -63,6 +63,7 @@ def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[s
         typed=typed,
         what=rules.KINDS[asked.kind],
         known=requests.standing(here.person_id) if here else None,
+        phone_changed_at=requests.find_recent_phone_change(person_id, asked.asked_at) if person_id else None,
         home=home,
         other_grids=households.other_grids(here, home[0]) if here and home and home[1] else [],
         registered=person_id is not None,

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from sqlalchemy import Select, func, select
 
+from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.alike import bare
@@ -26,7 +27,8 @@ from micro_projects.kernel.refusal import require_found
 def confirmed_by_roll(said: Said, now: datetime) -> int | None:
     """Return the id of the resident whose ID number, name and phone all match and who may be sent a code, or None.
 
-    A match does not prove identity. Role holders and accounts with two-step verification always go through staff.
+    A match does not prove identity. Role holders, accounts with two-step verification and accounts whose phone
+    number was just changed online go through staff.
     """
     person_id = queries.person_with("national_id", said.national_id)
     if (
@@ -38,7 +40,18 @@ def confirmed_by_roll(said: Said, now: datetime) -> int | None:
     account = db.session.get(Account, person_id)
     if (account and account.closed_at) or queries.has_two_step(person_id):
         return None
-    return person_id if is_known(person_id, said) else None
+    return person_id if is_known(person_id, said) and not find_recent_phone_change(person_id, now) else None
+
+
+def find_recent_phone_change(person_id: int, now: datetime) -> datetime | None:
+    """Return when the account last changed its own phone number, if that was within `rules.NEW_PHONE_WAIT`."""
+    query = select(func.max(JournalEntry.at)).where(
+        JournalEntry.person_id == person_id,
+        JournalEntry.subject_id.is_(None),
+        JournalEntry.act == "people.change_phone",
+        JournalEntry.at > now - rules.NEW_PHONE_WAIT,
+    )
+    return db.session.scalar(query)
 
 
 def is_known(person_id: int, said: Said) -> bool:

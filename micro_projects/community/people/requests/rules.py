@@ -37,6 +37,8 @@ FULL = Refusal(
     N_("请带身份证到社区服务窗口，当场就能办好。"),
     503,
 )
+NEW_PHONE_WAIT = timedelta(days=7)
+"""How long a phone number changed online proves nothing: anyone at an open session could have entered it."""
 PHONE_CODE_LIFE = timedelta(minutes=10)
 WRONG_PHONE_CODE = Refusal(
     "phone_code_wrong",
