@@ -80,6 +80,8 @@ def desks(
 
 def _describe_projects(at_hand: AtHand) -> str:
     """Return a short summary of the community's projects in progress."""
+    if at_hand.running_years > 1:  # the link opens only one year's list
+        return str(_("%(num)d个项目在办，看%(year)d年的", num=at_hand.projects, year=at_hand.running_year))
     if at_hand.projects:
         return str(ngettext("%(num)d个项目在办", "%(num)d个项目在办", at_hand.projects))
     return str(_("现在没有在办的，看办过的") if at_hand.project_year else _("还没有项目"))

@@ -233,12 +233,14 @@ class AtHand(NamedTuple):
     """The newest year with a project under way; 0 if there is none."""
     project_year: int = 0
     """The newest year with any project; 0 if there is none."""
+    running_years: int = 0
+    """How many years have a project under way."""
 
 
 def at_hand(cycle_id: int, place_id: int) -> AtHand:
     """Return a community's headline counts (proposals, roll, projects, service requests) in one query."""
     found = {row[0]: row[1] for row in db.session.execute(*_at_hand(cycle_id, place_id))}
-    names = ("roll", "projects", "matters", "running_year", "project_year")
+    names = ("roll", "projects", "matters", "running_year", "project_year", "running_years")
     others = [found.pop(f".{name}", 0) or 0 for name in names]
     return AtHand(found, *others)
 
@@ -258,10 +260,11 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
     )
     matters = select(literal(".matters"), func.count(Matter.id)).join(SubjectRow, SubjectRow.id == Matter.id)
     running = Project.state.not_in(PROJECT.finals)
+    newest = func.max(Cycle.year)
 
-    def select_year(name: str) -> Select[str, int]:
-        """Build the query for the newest cycle year with a project in the community, labelled `name`."""
-        query = select(literal(name), func.max(Cycle.year)).select_from(SubjectRow)
+    def select_years(name: str, aggregate: ColumnElement[int]) -> Select[str, int]:
+        """Build the query for an aggregate of the cycle years of the community's projects, labelled `name`."""
+        query = select(literal(name), aggregate).select_from(SubjectRow)
         query = query.join(Project, Project.id == SubjectRow.id).join(Cycle, Cycle.id == SubjectRow.cycle_id)
         return query.where(here, SubjectRow.kind == Project.KIND)
 
@@ -270,8 +273,9 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
         roll,
         projects.where(here, SubjectRow.kind == Project.KIND, running),
         matters.where(here, SubjectRow.kind == Matter.KIND, Matter.state.in_(HOLDING)),
-        select_year(".running_year").where(running),
-        select_year(".project_year"),
+        select_years(".running_year", newest).where(running),
+        select_years(".project_year", newest),
+        select_years(".running_years", func.count(Cycle.year.distinct())).where(running),
     )
 
 

@@ -1,0 +1,24 @@
+"""The projects tile on a community's page says which year its link opens."""
+
+import pytest
+
+from makers.projects import Works
+from micro_projects.community.places import queries as places
+from micro_projects.front import five, queries
+
+
+@pytest.mark.founded
+def test_the_tile_names_the_year_when_projects_of_several_are_under_way(inside, clock, founded):
+    Works(inside, clock, founded).begin().to_execution()
+    place = places.community("FT-LH")
+    counts = queries.at_hand(0, place.id)
+    assert (counts.running_year, counts.running_years) == (2026, 1)
+
+    def find_tile(at_hand):
+        with inside.test_request_context():
+            return next(one for one in five.desks(place, None, at_hand, 0) if one.name == "服务执行")
+
+    assert find_tile(counts).words == f"{counts.projects}个项目在办"
+    tile = find_tile(counts._replace(projects=3, running_years=2))
+    assert tile.words == "3个项目在办，看2026年的"
+    assert "2026" in tile.url
