@@ -23,7 +23,7 @@ NOT_PAID = N_(
     "项目“%(title)s”付给%(name)s的%(amount)s，财务登记为银行没有付（%(reason)s），会再付一次。银行其实付过的，请马上说。"
 )
 REFUND_CAME_BACK = N_(
-    "项目“%(title)s”退给%(name)s的出资%(amount)s被银行退回。请照出资协议核对收款账户，再由财务重新付出。"
+    "项目“%(title)s”退给%(name)s的出资%(amount)s又回到付款账户。请查明原因，照出资协议核对收款账户，再由财务重新付出。"
 )
 CAME_BACK = N_(
     "项目“%(title)s”第%(number)d号请款的%(amount)s已退回付款账户。如果不是您退回的，请核对您的收款账户。"

@@ -60,10 +60,10 @@ GROUNDS = {
 SENT_BACK = "sent_back"
 STRUCK = "struck"
 SAID_GROUNDS = GROUNDS | {
-    SENT_BACK: N_("付出的钱被银行退回，一出一进"),
+    SENT_BACK: N_("付出的钱已退回，一出一进"),
     STRUCK: N_("与冲销的登记同额，可能确实到了账"),
 }
-"""`GROUNDS` plus the two derived reasons: returned by the bank, and equal to a cancelled posting."""
+"""`GROUNDS` plus the two derived reasons: paid and returned, and equal to a cancelled posting."""
 
 OUTSIDE = frozenset({"grant", "contributed", "paid", "returned"})
 """Ledger account kinds outside the bank account. Transfers to or from them must appear on a statement."""

@@ -320,12 +320,12 @@ def test_a_stranger_s_receipt_of_the_same_sum_is_no_return_until_finance_says_so
     assert "银行记错" not in str(said.value.refusal)
     says(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
     says(bank, "3/1", what=key(bank, code))
-    assert f"付出的款（{code}）被银行退回" in reads(bank, "statements/4/1")
+    assert f"付出的款（{code}）已退回" in reads(bank, "statements/4/1")
     says(bank, "4/1", what=f"{match_actions.RETURN_OF}{code}" if is_return else "other_money")
     with nullcontext() if is_return else refused("ordered_anew"):
         bank.taken_back()
     if is_return:
-        assert "付出的钱被银行退回，一出一进" in reads(bank, "statements/4")
+        assert "付出的钱已退回，一出一进" in reads(bank, "statements/4")
         assert seen(bank) == (0, 8_000, 0)
         assert [one for one in comparison(bank.cycle).not_in_bank if one.payment_id] == []
         assert [*checks.matches(), *checks.orders()] == []

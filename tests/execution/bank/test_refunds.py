@@ -132,7 +132,7 @@ def test_what_the_bank_returned_is_ordered_once_more(owing: Bank) -> None:
     shown(-400, 9_000, "1")
     back = shown(400, 8_600, "2", f"退汇{line.code}")
     (said,) = line_words.told(owing.place.path, statement_queries.undecided(owing.account.id), clear=False)
-    assert "银行退回了退给出资方的款" in said.what
+    assert (said.state, said.what) == ("款项退回", f"退给出资方的款（{line.code}）又回到账户，请您认定")
     before = difference_queries.comparison(cycle)
     assert [one.amount for one in before.not_in_ledger] == [Money.yuan(400)]
     with begin_write() as now:

@@ -129,7 +129,7 @@ def test_what_the_firm_confirmed_is_not_called_back_while_an_order_waits_to_pay_
     bring(bank, (-4_000, code), (4_000, "某人"))
     confirms(bank)
     choice = f"{match_actions.RETURN_OF}{code}"
-    assert "被银行退回" not in reads(bank, "statements/2/1")
+    assert "）已退回" not in reads(bank, "statements/2/1")
     line = statement_queries.line(bank.place.id, 2, 1).line
     with refused("not_equal"), begin_write() as now:
         match_actions.settle(bank.as_("finance"), bank.place, bank.account, line, choice, "见回单", now)
@@ -191,7 +191,7 @@ def test_an_order_of_refunds_comes_back_as_one_sum_too(bank: Bank) -> None:
     says(bank, "1/1", what="FT-LH-F1")
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F1")
     told = ProjectPages(bank).letters("worker1")
-    assert [f"出资¥{yuan}.00被银行退回" in told for yuan in (400, 280)] == [True, True]
+    assert [f"出资¥{yuan}.00又回到付款账户" in told for yuan in (400, 280)] == [True, True]
     ordered(bank, codes)
     bring(bank, (-680, "FT-LH-F2"))
     assert seen(bank) == (680, 680, 0)
@@ -206,7 +206,7 @@ def test_nobody_is_asked_to_check_the_account_of_a_refund_that_was_ordered_anew(
     says(bank, "1/1", what="FT-LH-F1")
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F1")
     told = ProjectPages(bank).letters("worker1")
-    assert [f"出资¥{yuan}.00被银行退回" in told for yuan in (400, 280)] == [False, True]
+    assert [f"出资¥{yuan}.00又回到付款账户" in told for yuan in (400, 280)] == [False, True]
     assert refunds_to_order(bank) == codes[1:]
 
 
@@ -253,7 +253,7 @@ def test_the_line_of_a_later_order_is_not_offered_as_the_one_that_was_not_paid(b
     not_paid(bank, 1, *codes)
     ordered(bank, codes)
     bring(bank, (-3_000, "FT-LH-F2"), (3_000, "退汇"))
-    assert "（FT-LH-F1）被银行退回" not in reads(bank, "statements/2/1")
+    assert "（FT-LH-F1）已退回" not in reads(bank, "statements/2/1")
     says(bank, "1/1/undo")
     not_paid(bank, 2, *codes)
     says(bank, "1/1", what="FT-LH-F2")
@@ -275,7 +275,7 @@ def test_what_the_bank_refused_of_an_order_comes_back_as_one_sum(bank: Bank, wor
     *codes, _ = three_ordered(bank)
     not_paid(bank, 1, *codes)
     bring(bank, (-3_500, "FT-LH-F1"), (3_000, words), (2_500, words))
-    assert "被银行退回" not in reads(bank, "statements/3/1")  # one of the two was paid
+    assert "）已退回" not in reads(bank, "statements/3/1")  # one of the two was paid
     says(bank, "3/1", what="bank_error")
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F1")
     assert (seen(bank), "FT-LH 2-1" in flagged(bank)) == ((500, 3_000, 0), words == "某人")
@@ -340,7 +340,7 @@ def test_what_was_confirmed_and_came_back_is_paid_anew_by_a_reversal_alone(bank:
     code = confirmed_and_back(bank)
     with refused("ordered_anew") as said:
         bank.taken_back()
-    assert "认定为这笔款被银行退回" in str(said.value.refusal)
+    assert "认定为这笔款已退回" in str(said.value.refusal)
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}{code}")
     assert "确认过收款" in ProjectPages(bank).read("officer", "/payments/1")
     not_paid(bank, 2, code)

@@ -66,21 +66,21 @@ def choice(one: Movement, line: Shown) -> str:
 
 
 def came_back(one: RefundOut) -> str:
-    """Return the label for the option that a line is this refund, returned by the bank."""
+    """Return the label for the option that a line is this refund coming back; a line does not say who returned it."""
     day_ = day(one.line.booked_on)
     return str(
-        _("%(day)s退给%(name)s的出资，被银行退回（%(code)s）", day=day_, name=one.pledge.name, code=one.code)
+        _("%(day)s退给%(name)s的出资，又回到账户（%(code)s）", day=day_, name=one.pledge.name, code=one.code)
     )
 
 
 def earlier_attempt(out: BankLine) -> str:
     """Return the label for the option that a line returns the earlier attempt `out`, which was reported unpaid."""
-    return str(_("%(day)s付出的那一次被银行退回，已经登记为“银行没有付”", day=day(out.booked_on)))
+    return str(_("%(day)s付出的那一次已退回，已经登记为“银行没有付”", day=day(out.booked_on)))
 
 
 def return_of(code: str, out: BankLine) -> str:
     """Return the label for the option that an unidentified incoming line returns the payment or order `code`."""
-    return str(_("%(day)s付出的款（%(code)s）被银行退回", day=day(out.booked_on), code=code))
+    return str(_("%(day)s付出的款（%(code)s）已退回", day=day(out.booked_on), code=code))
 
 
 def movement(one: Movement) -> str:
@@ -197,8 +197,8 @@ def _waiting(
         return _("款项退回"), "action", *back[line.returned_id]
     returned = next((code for code in line.codes.split() if "-R" in code), "")
     if returned and line.amount > ZERO:
-        words = _("银行退回了退给出资方的款（%(code)s），请您认定", code=returned)
-        return _("银行退汇"), "action", words, ""
+        words = _("退给出资方的款（%(code)s）又回到账户，请您认定", code=returned)
+        return _("款项退回"), "action", words, ""
     if rules.candidates(statement_queries.compared(line), open_):
         return _("待核对"), "action", _("账上有金额相同的，请您认定"), ""
     named = next((m for m in open_ if m.code in line.codes.split()), None)

@@ -192,7 +192,7 @@ def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, 
 
 
 def _tell_came_back(pledge: Pledge, project: str, title: str, amount: Money, now: datetime) -> None:
-    """Notify the staff member who agreed the pledge that the bank returned its refund."""
+    """Notify the staff member who agreed the pledge that its refund came back."""
     words = build_message(notifications.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
     inbox.send_notification([pledge.agreed_by], words, f"/projects/{project}/sources", now)
 
