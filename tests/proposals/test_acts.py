@@ -350,6 +350,7 @@ def test_withdrawing_is_public_once_submitted(story: Story) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_steps_of_one_instant_are_told_as_they_were_taken(story: Story) -> None:
     steps = page_queries.past(story.screened().id)
     assert len({one.at for one in steps}) == 1

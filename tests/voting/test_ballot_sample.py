@@ -77,6 +77,7 @@ def test_the_population_is_every_mark_that_the_root_of_closing_names(closed: Sto
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_a_sample_may_be_of_all_who_voted_in_the_largest_community(voting: Story) -> None:
     """No database takes so many values in one statement."""
     first, last = sorted((papers.entry_of(voting, f"resident0{n}") for n in (1, 2)), key=lambda one: one.id)

@@ -145,6 +145,7 @@ def test_nobody_is_told_of_half_a_roll(story: Story, client: Client, sign_in: Ca
 
 
 @pytest.mark.parametrize("step", ["open", "void"])
+@pytest.mark.database_specific
 def test_a_round_takes_no_step_before_its_roll_is_whole(story: Story, step: str) -> None:
     roll = noted(story, "household")
     for guard, statement in (
@@ -174,6 +175,7 @@ def test_going_back_a_release_writes_what_waits(story: Story) -> None:
     assert written() == roll
 
 
+@pytest.mark.database_specific
 def test_what_is_written_in_bulk_fails_as_any_statement_does(story: Story) -> None:
     """So that a server which is lost meanwhile is told to people as one."""
     with pytest.raises(IntegrityError), begin_write():

@@ -120,6 +120,7 @@ def test_paper_handed_in_by_one_is_the_ballot_of_all(voting: Story) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_who_shares_a_ballot_is_frozen_with_the_roll(voting: Story) -> None:
     """Moving to another household while the vote runs gives nobody a second ballot."""
     voting.cast("resident01", voting.codes[0])

@@ -229,6 +229,7 @@ GUARDS = {
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_refuses_in_plain_sql(voting: Story) -> None:
     serials = papers.handed_in(voting, ["resident01", "resident02"], spare=1)
     papers.to_entering(voting)
@@ -250,6 +251,7 @@ def test_the_database_refuses_in_plain_sql(voting: Story) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_it_is_the_same_on_both_databases(voting: Story) -> None:
     serials = papers.handed_in(voting, ["resident01", "resident02"], spare=0)
     papers.to_entering(voting)

@@ -70,6 +70,7 @@ def test_an_approval_that_is_late_a_second_time_is_disclosed_again(year: Story) 
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_takes_no_void_rounds_notice_for_the_next(year: Story) -> None:
     code = selected_anew(year)
     for state in ("approved", "refused"):

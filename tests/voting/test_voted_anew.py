@@ -96,6 +96,7 @@ def test_what_is_left_off_before_its_new_notice_is_not_said_to_lack_a_condition(
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_takes_no_earlier_notice_nor_its_correction_for_the_new_one(inside, clock, founded):
     story = Story(inside, clock, founded).begin()
     visits, proposal = Objecting(story), story.advanced()

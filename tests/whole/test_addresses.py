@@ -78,6 +78,7 @@ def test_a_number_too_large_for_any_table_is_a_missing_page(app: Flask, number: 
         ("/log/FT-LH/checkpoint?size=2147483648", 404),
     ],
 )
+@pytest.mark.database_specific
 def test_what_a_database_cannot_hold_is_no_fault(app: Flask, path: str, status: int) -> None:
     client = app.test_client()
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})

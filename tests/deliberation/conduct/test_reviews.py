@@ -338,6 +338,7 @@ def test_who_may_read_what_is_hidden(story: Story) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_itself_guards_reviews(story: Story) -> None:
     words = said(story, story.deliberating())
     review = reported(story, words)

@@ -200,6 +200,7 @@ def test_fewer_than_five_of_it_pass_the_matter_back_to_the_council(
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_the_limits_by_itself(council: Council, waiting: Waiting) -> None:
     drafted = draft(council)
     with pytest.raises(Exception, match="committee_by_motion"), begin_write():

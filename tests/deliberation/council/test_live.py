@@ -249,6 +249,7 @@ def test_who_watches_is_remembered_for_few_sessions(
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_a_version_only_grows(council: Council, waiting: Waiting) -> None:
     council.convene()
     with pytest.raises(Exception, match="session_live_grows"), begin_write():

@@ -294,6 +294,7 @@ def test_a_firm_is_declared_under_any_kind_of_interest(council: Council, kind: s
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_seats_by_itself(council: Council) -> None:
     place = council.founded.place()
     for sql, name in (

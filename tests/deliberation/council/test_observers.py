@@ -90,6 +90,7 @@ def test_first_come_first_seated(two_seats: Council) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_last_seat_under_a_race(two_seats: Council) -> None:
     council = two_seats
     people = [council.as_(f"resident{n:02d}") for n in range(1, 7)]

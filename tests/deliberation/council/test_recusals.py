@@ -191,6 +191,7 @@ def test_nobody_is_challenged_over_a_result(
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_recusals_by_itself(council: Council, waiting: Waiting) -> None:
     council.convene()
     args = (council.session, council.item(), council.member(2).id, "他是店主")

@@ -137,6 +137,7 @@ def test_opening_waits_for_the_hour(council: Council, waiting: Waiting) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_opens_no_session_without_a_count(council: Council, waiting: Waiting) -> None:
     council.convene()
     council.begin()
@@ -323,6 +324,7 @@ def test_recused_after_voting(council: Council, waiting: Waiting) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_takes_no_vote_of_the_recused_or_absent(council: Council, waiting: Waiting) -> None:
     council.convene()
     council.open()
@@ -354,6 +356,7 @@ def test_the_database_takes_no_vote_of_the_recused_or_absent(council: Council, w
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_takes_no_typed_result(council: Council, waiting: Waiting) -> None:
     council.convene()
     council.open()
@@ -748,6 +751,7 @@ def test_the_number_is_named_before_it_is_known(ended: Council) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_drafted_minutes_never_change(ended: Council) -> None:
     with pytest.raises(Exception, match="minutes_fixed"), begin_write():
         db.session.execute(text("UPDATE minutes SET paragraphs = '[]'"))

@@ -246,6 +246,7 @@ def test_the_cycles_other_sessions_count(open_item: Council) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_it_too(open_item: Council) -> None:
     council = open_item
     one, two = ask(council, 1), ask(council, 2)

@@ -127,6 +127,7 @@ def test_nobody_changes_what_another_said(story: Story) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_itself_guards_words(story: Story) -> None:
     other = story.screened(words=OTHER, who="resident02")
     proposal = story.deliberating()

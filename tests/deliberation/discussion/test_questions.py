@@ -155,6 +155,7 @@ def test_the_counter_takes_questions_whatever_was_said_before(story: Story) -> N
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_itself_guards_questions(story: Story) -> None:
     proposal = story.deliberating()
     question = asked(story, proposal)

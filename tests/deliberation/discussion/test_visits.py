@@ -136,6 +136,7 @@ def test_what_was_found_is_disclosed_once_and_owed_until_then(story: Story) -> N
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_itself_guards_visits(story: Story) -> None:
     proposal = story.deliberating()
     visit, off = planned(story, proposal), planned(story, proposal)

@@ -185,6 +185,7 @@ def test_from_sign_up_to_feedback(hall: Hall) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_points_and_places(hall: Hall) -> None:
     hall.call(places=1)
     done(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")

@@ -107,6 +107,7 @@ def test_the_moderator_can_take_the_first_of_many_comments(story: Story) -> None
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_marks_and_the_order_they_make(story: Story) -> None:
     """Twelve for the proposal lift their own argument; what both sides find right stands above it."""
     p = story.deliberating()

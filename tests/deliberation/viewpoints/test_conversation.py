@@ -380,6 +380,7 @@ ELSEWHERE = "e.person_id = (SELECT person_id FROM account WHERE login = 'neighbo
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_refuses_in_plain_sql(talk: Talk) -> None:
     talk.answer("resident01", s1="agree")
 

@@ -330,6 +330,7 @@ def test_down_for_forty_days_it_is_extended_before_any_gate(unhung, heard):
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_lets_a_period_only_grow_and_only_with_its_reason(d1):
     for change in (
         "ends_at = '2026-03-05 16:00:00'",

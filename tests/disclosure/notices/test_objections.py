@@ -125,6 +125,7 @@ def test_the_last_instant_is_in_time_and_midnight_is_not(d1):
 
 @pytest.mark.each_database
 @pytest.mark.fast
+@pytest.mark.database_specific
 def test_the_database_refuses_what_came_too_late(d1):
     made = file(d1)
     late = datetime.fromisoformat(OVER)
@@ -142,6 +143,7 @@ def twin_of(made, **changed):
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("about", [0, None])
+@pytest.mark.database_specific
 def test_the_database_holds_one_open_objection_per_person_and_thing(d1, about):
     twin = twin_of(file(d1, about=about), code="X", number=9)
     with pytest.raises(DBAPIError, match=r"(?i)unique"), begin_write():
@@ -333,6 +335,7 @@ def test_an_objection_to_the_procedure_holds_them_all(d1, heard):
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_last_second_and_the_release_cannot_both_win(d1, heard):
     d1.at(LAST)
     made = file(d1)
@@ -802,6 +805,7 @@ def test_a_panel_has_neither_the_objector_nor_the_interested(d1, heard):
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_votes_and_texts_are_not_rewritten(with_panel):
     s = with_panel
     s.do(objection_deciding.acknowledge, s.panel[0], again(s.made))

@@ -545,6 +545,7 @@ REFUSED = (
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_it_so(story):
     story.confirm(story.ask())
     for statement in REFUSED:

@@ -203,6 +203,7 @@ def test_one_notice_that_cannot_be_printed_does_not_keep_the_others_back(story) 
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_a_sheet_as_it_is(story) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     print_all(story)

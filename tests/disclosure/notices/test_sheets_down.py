@@ -202,6 +202,7 @@ def test_looked_at_and_found_hanging(d1):
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_what_was_told(d1):
     tell(d1, "resident05")
     tell(d1, "worker1")

@@ -86,6 +86,7 @@ def test_never_served_is_no_outage_yet(beat):
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_what_was_measured_stays(beat):
     beat(0)
     beat(90)

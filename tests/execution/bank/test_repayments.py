@@ -194,6 +194,7 @@ def test_what_was_struck_is_no_part_of_what_is_recorded_anew(bank: Bank) -> None
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_takes_neither_a_part_of_it_nor_a_share_coming_in(bank: Bank) -> None:
     bring(paid_back(bank), *((yuan, "某人") for yuan in (2_520, 2_800, 2_801, 280, -279, -280, -2_800)))
     wrong = ((2_520, 2_520), (2_520, 2_801), (2_520, -2_800), (280, 280), (280, 2_800), (280, -279))

@@ -48,6 +48,7 @@ def unexplained(bank):
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_a_large_line_needs_a_second_person_and_is_flagged(bank):
     people = import_payments(bank, 18_000)
     explain(people, 1)

@@ -146,6 +146,7 @@ def test_an_advance_that_was_paid_back_lowers_what_was_spent(bank: Bank, client:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_an_invoices_day_and_tax_are_corrected_after_it_was_paid(bank: Bank) -> None:
     pages = ProjectPages(bank.paid_advance())
     day, correct = bank.today().isoformat(), "/payments/1/invoice/correct"

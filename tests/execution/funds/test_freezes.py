@@ -145,6 +145,7 @@ def test_pages_say_it_first(works: Works, client: Client) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_it(works: Works) -> None:
     works.born()
     number = frozen(works)
@@ -168,6 +169,7 @@ def test_the_database_keeps_it(works: Works) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_it_takes_two_people(works: Works) -> None:
     asked(works)
     refused("two_people", "UPDATE money_freeze SET state = 'frozen'")

@@ -124,6 +124,7 @@ def test_over_the_pages(works: Works, client: Client) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_two_confirm_at_once_and_it_comes_in_once(works: Works) -> None:
     before, number = pool(works), recorded(works)
     works_ = [lambda: confirm(works, number)] * 2
@@ -133,6 +134,7 @@ def test_two_confirm_at_once_and_it_comes_in_once(works: Works) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_it(works: Works) -> None:
     number = recorded(works)
     post = (

@@ -154,6 +154,7 @@ def states() -> list[str]:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_a_firm_that_was_cleared_once_is_not_free_to_show_what_is_untrue(works: Works) -> None:
     def untrue() -> None:
         works.delivered(1)
@@ -256,6 +257,7 @@ def test_and_so_it_is_while_its_correction_hangs(works: Works) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_keeps_a_suspension(works: Works) -> None:
     replaced(works)
     imposed = "UPDATE suspension SET state = 'imposed', begins_at = :at, ends_at = :end"

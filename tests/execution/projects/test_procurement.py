@@ -164,6 +164,7 @@ def test_nobody_opens_early_and_firms_have_time_to_quote(works: Works) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_replacing_a_quotation_at_the_hour_of_opening_is_in_or_out_never_half(works: Works) -> None:
     """Two presses at once: the one that comes second finds the first done."""
     works.born().registered().procuring()

@@ -263,6 +263,7 @@ def test_a_suspension_corrected_again_in_the_next_log_is_let_go_once(
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_asks_for_the_newest_notice_of_an_acceptance(works: Works) -> None:
     works.to_execution().verified(1, 2).accepted()
     works.pass_days(14)

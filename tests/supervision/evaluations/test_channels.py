@@ -44,6 +44,7 @@ def sql_refused(guard: str, statement: str) -> None:
     db.session.rollback()
 
 
+@pytest.mark.database_specific
 def test_one_answer_over_all_channels_and_at_once(works: Works) -> None:
     works.evaluating()
     project_id, worker = works.project.id, works.as_("worker1")
@@ -107,6 +108,7 @@ def test_who_was_not_drawn_is_counted_apart(works: Works) -> None:
     refused("not_drawn_to_answer", answer_actions.record, works.as_("worker1"), works.project, "000000", YES)
 
 
+@pytest.mark.database_specific
 def test_the_database_holds_it_too(works: Works) -> None:
     works.evaluating().answered(1)
     mark = (

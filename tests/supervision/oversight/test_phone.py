@@ -139,6 +139,7 @@ def test_a_key_of_somebody_elses_phone_opens_nothing(watched: Watched, client) -
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_ten_at_once_are_one_visit(watched: Watched, client) -> None:
     address = f"/supervise/{watched.code}/visit"
     bodies = [entry(watched, photo1=(BytesIO(picture()), "photo.jpg")) for _ in range(10)]
@@ -229,6 +230,7 @@ def test_scripts_are_asked_for_again_and_nothing_else_is_served(watched: Watched
         "SELECT key, person_id, inspection_id, written_at, at FROM phone_entry",
     ],
 )
+@pytest.mark.database_specific
 def test_the_database_keeps_what_came_from_phones(watched: Watched, client, statement: str) -> None:
     assert send(client, f"/supervise/{watched.code}/visit", entry(watched)).status_code == 200
     with pytest.raises(Exception, match=r"refused|(?i:unique)"), begin_write():

@@ -175,6 +175,7 @@ def test_three_sentences_are_shown_first_then_public_and_never_changed(works: Wa
         "SELECT id, 'a', 'b', 'c', state_since FROM supervisor WHERE state = 'reserve' LIMIT 1",
     ],
 )
+@pytest.mark.database_specific
 def test_the_database_keeps_reports(works: Watched, statement: str) -> None:
     works.drawn()
     first = works.seated()[0]

@@ -49,6 +49,7 @@ def test_who_supervises_as_many_as_one_may_is_refused(works: Watched) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_who_became_full_after_the_lot_is_passed_over_and_seated_by_no_one(works: Watched) -> None:
     works.called()
     lot = works.prepared()

@@ -367,6 +367,7 @@ def test_check_ins_are_used_or_lapsed_and_marks_are_theirs(
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_itself_refuses(voting: Story, shift: BoothShift) -> None:
     check_in(voting, shift)
     checkin = db.session.scalars(select(BoothCheckin)).one()

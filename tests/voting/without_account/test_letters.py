@@ -435,6 +435,7 @@ def test_a_code_serves_its_own_round_only(voting: Story, letter: str) -> None:
 
 
 @pytest.mark.each_database
+@pytest.mark.database_specific
 def test_the_database_itself_refuses(voting: Story) -> None:
     one, two = entry_of(voting, "resident01"), entry_of(voting, "resident02")
     worker = voting.actor("worker1")
