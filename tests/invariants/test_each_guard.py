@@ -210,11 +210,11 @@ def answer(connection: sa.Connection, what: str) -> str:
 
 def test_every_guard_of_money_and_work_is_tried() -> None:
     """Here, or where its name stands in a test of its package."""
-    named = "\n".join(path.read_text() for path in TESTS.rglob("test_*.py"))
+    named = {word for path in TESTS.rglob("test_*.py") for word in re.findall(r"\w+", path.read_text())}
     rooms_ = {str(m.local_table): registry.package_of(m.class_.__module__) for m in Base.registry.mappers}
     refusing = [t for t in TRIGGERS.values() if "refused" in t.sqlite[0] and rooms_.get(t.table) in PACKAGES]
     assert len(refusing) > 200
-    assert [t.name for t in refusing if not by_rule(t) and not re.search(rf"\b{t.name}\b", named)] == []
+    assert [t.name for t in refusing if not by_rule(t) and t.name not in named] == []
 
 
 @pytest.mark.postgres

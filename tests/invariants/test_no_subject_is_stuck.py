@@ -350,8 +350,7 @@ def _may(role: str, act: str) -> bool:
     return allowed.who == "signed_in" or role in allowed.roles
 
 
-@pytest.mark.parametrize("kind", sorted(EVERY))
-def test_each_step_is_taken_somewhere(kind: str) -> None:
+def test_each_step_is_taken_somewhere() -> None:
     """A step that no action names would be a promise nobody keeps."""
     code = "\n".join(
         path.read_text()
@@ -359,8 +358,8 @@ def test_each_step_is_taken_somewhere(kind: str) -> None:
         if path.stem
         not in ("machine", "state_machine", "rules", "life", "objection_rules", "checks", "access")
     )
-    for act in {step.act for step in EVERY[kind].steps}:
-        assert f'"{act}"' in code, act
+    steps = {(kind, step.act) for kind, machine in EVERY.items() for step in machine.steps}
+    assert sorted((kind, act) for kind, act in steps if f'"{act}"' not in code) == []
 
 
 def test_the_table_names_every_machine() -> None:

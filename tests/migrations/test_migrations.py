@@ -35,7 +35,7 @@ def engine(databases, database_kind):
     made.dispose()
 
 
-def test_a_migrated_database_is_what_the_models_say(engine):
+def test_a_migrated_database_is_what_the_models_say_and_a_missing_guard_is_seen(engine):
     assert is_newest(engine)
     with engine.connect() as connection:
         assert migrations.differences(connection) == []
@@ -44,6 +44,12 @@ def test_a_migrated_database_is_what_the_models_say(engine):
             assert stored == {
                 name: trigger.postgresql[0].split("$$")[1] for name, trigger in TRIGGERS.items()
             }
+
+    with engine.begin() as connection:
+        on = "" if engine.dialect.name == "sqlite" else " ON journal"
+        connection.exec_driver_sql(f"DROP TRIGGER journal_no_delete{on}")
+    with engine.connect() as connection:
+        assert ("trigger", "journal_no_delete") in migrations.differences(connection)
 
 
 def test_checks_are_those_of_the_models(engine, databases, database_kind):
@@ -80,14 +86,6 @@ def test_down_takes_everything_away_and_up_brings_it_back(engine):
     assert set(inspect(engine).get_table_names()) <= {"alembic_version"}
     migrations.upgrade(engine)
     assert set(inspect(engine).get_table_names()) == tables
-
-
-def test_a_missing_guard_is_seen(engine):
-    with engine.begin() as connection:
-        on = "" if engine.dialect.name == "sqlite" else " ON journal"
-        connection.exec_driver_sql(f"DROP TRIGGER journal_no_delete{on}")
-    with engine.connect() as connection:
-        assert ("trigger", "journal_no_delete") in migrations.differences(connection)
 
 
 def test_a_written_migration_that_drops_a_column_goes_up_and_back(engine, tmp_path, monkeypatch):

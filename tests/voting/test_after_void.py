@@ -60,6 +60,8 @@ def test_no_round_is_held_over_less_than_any_proposal_costs(story: Story, sees) 
     assert ("30天内重新投票" in log, "资金中还剩¥5,000.00" in log) == (False, True)
     assert "剩下的钱不够办您的提案“健身角”，不再重新表决" in sees("resident01", "/letters")
     assert "不再重新投票" in sees("resident05", "/letters")
+    audit_log = sees("auditor", "/audit/journal")  # it tells of no vote that was not held
+    assert ("未入选" in audit_log, "居民投票未入选" in audit_log) == (True, False)
     assert not [finding.what for check in CHECKS for finding in check()]
 
 
@@ -79,6 +81,10 @@ def test_a_silent_district_sees_what_it_holds_and_holds_it_no_longer_than_thirty
     assert "FT-LH-2026-R1已经作废，能不能重新表决在等区里复议" in sees("district", "/desk")
     for address in (FIRST, f"/proposals/{c}"):
         assert "最迟等到" in sees("resident02", address)
+    for address in ("/", "/c/FT-LH", CYCLE):  # the cycle stays at resolving while a proposal waits
+        page = sees("resident02", address)
+        assert ("正在审定和实施" in page, "还有提案在等重新表决" in page) == (False, True)
+    assert "看提案，提问或说说您的看法" in sees("resident02", "/c/FT-LH")
     story.to(story.round.state_since + timedelta(days=28))
     assert proposals.by_code(c).state == "on_ballot"
     story.pass_days(1)
@@ -120,15 +126,6 @@ def test_nor_where_the_council_resolves(story: Story, sees) -> None:
     assert ("会重新投票" in page, "会重新交付表决" in page) == (False, True)
 
 
-def test_the_cycle_stands_at_resolving_while_a_proposal_waits_for_the_next_round(story: Story, sees) -> None:
-    five_thousand_left(story, with_district=True)
-    story.pass_days(1)
-    for address in ("/", "/c/FT-LH", CYCLE):
-        page = sees("resident02", address)
-        assert ("正在审定和实施" in page, "还有提案在等重新表决" in page) == (False, True)
-    assert "看提案，提问或说说您的看法" in sees("resident02", "/c/FT-LH")
-
-
 def test_a_proposals_life_tells_of_no_vote_that_was_not_held(story: Story, sees) -> None:
     *_, c = five_thousand_left(story, with_district=True)
     story.to(story.clock.now() + timedelta(days=30))
@@ -167,10 +164,3 @@ def test_a_motion_to_void_and_the_log_promise_what_is_repeated(
         hooks.void_decided(story.round.id, "carry", story.actor("moderator"), now)
     story.to(story.clock.now())
     assert again in sees("council01", "/log/QH/entries")
-
-
-def test_the_auditors_journal_tells_of_no_vote_that_was_not_held(story: Story, sees) -> None:
-    five_thousand_left(story)
-    story.to(story.clock.now())
-    page = sees("auditor", "/audit/journal")
-    assert ("未入选" in page, "居民投票未入选" in page) == (True, False)

@@ -67,22 +67,19 @@ def test_a_number_too_large_for_any_table_is_a_missing_page(app: Flask, number: 
 
 
 @pytest.mark.each_database
-@pytest.mark.parametrize(
-    ("path", "status"),
-    [
-        ("/proposals/%00", 404),
-        ("/c/FT%00LH", 404),
-        ("/audit/journal?act=%00", 200),
-        ("/audit?place=FT-LH%00", 200),
-        ("/c/FT-LH/2026/money/postings?month=0001-01&project=%00", 200),
-        ("/log/FT-LH/checkpoint?size=2147483648", 404),
-    ],
-)
 @pytest.mark.database_specific
-def test_what_a_database_cannot_hold_is_no_fault(app: Flask, path: str, status: int) -> None:
+def test_what_a_database_cannot_hold_is_no_fault(app: Flask) -> None:
+    expected = {
+        "/proposals/%00": 404,
+        "/c/FT%00LH": 404,
+        "/audit/journal?act=%00": 200,
+        "/audit?place=FT-LH%00": 200,
+        "/c/FT-LH/2026/money/postings?month=0001-01&project=%00": 200,
+        "/log/FT-LH/checkpoint?size=2147483648": 404,
+    }
     client = app.test_client()
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
-    assert client.get(path).status_code == status
+    assert {path: client.get(path).status_code for path in expected} == expected
 
 
 def test_a_kept_file_under_no_token_is_gone(app: Flask) -> None:

@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy import make_url
 
 from micro_projects.settings import WrongSetting, from_environment
-from support.code import files, parsed
+from support.code import files, nodes
 
 ROUND = """META
 key;value
@@ -40,7 +40,7 @@ def test_every_text_file_is_given_its_encoding() -> None:
     assert [
         f"{path}:{node.lineno}"
         for path in files(".py", under=("micro_projects", "scripts", "migrations"))
-        for node in ast.walk(parsed(path))
+        for node in nodes(path)
         if isinstance(node, ast.Call) and as_the_machine_has_it(node)
     ] == []
 

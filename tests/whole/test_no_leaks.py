@@ -2,8 +2,6 @@
 
 import re
 
-import pytest
-
 from support.code import ROOT, tracked
 
 # Spelled in pieces, so that this file may be looked at too.
@@ -46,22 +44,16 @@ BINARY = {
 }
 
 
-def lines_matching(pattern: re.Pattern[str]) -> list[str]:
-    """``file:line`` of every match in a tracked text file."""
-    return [
-        f"{path}:{number}: {match[0]}"
-        for path in tracked()
-        if path.suffix not in BINARY
-        for number, line in enumerate((ROOT / path).read_text(errors="replace").splitlines(), 1)
-        if (match := pattern.search(line))
-    ]
-
-
-@pytest.mark.parametrize(
-    "pattern", [FOLDERS, SERVERS, INDEX, SECRET], ids=["folders", "servers", "index", "secrets"]
-)
-def test_nothing_leaks(pattern: re.Pattern[str]) -> None:
-    assert lines_matching(pattern) == []
+def test_nothing_leaks() -> None:
+    found = []
+    for path in tracked():
+        if path.suffix not in BINARY:
+            text = (ROOT / path).read_text(errors="replace")
+            for pattern in (FOLDERS, SERVERS, INDEX, SECRET):
+                for match in pattern.finditer(text):
+                    line = text.count("\n", 0, match.start()) + 1
+                    found.append(f"{path}:{line}: {match[0]}")
+    assert found == []
 
 
 def test_locks_hold_hashes_and_no_address() -> None:

@@ -9,6 +9,7 @@ from functools import cache
 import pytest
 from jinja2 import DictLoader, Environment, meta, nodes
 
+from support import code
 from support.code import ROOT
 
 pytestmark = pytest.mark.integration
@@ -78,7 +79,7 @@ def find_collisions(environment, passed):
 def list_view_variables():
     passed = {}
     for file in (ROOT / "micro_projects").rglob("*.py"):
-        for call in ast.walk(ast.parse(file.read_text())):
+        for call in code.nodes(file.relative_to(ROOT)):
             if isinstance(call, ast.Call) and call.args and isinstance(call.args[0], ast.Constant):
                 passed.setdefault(call.args[0].value, set()).update(one.arg for one in call.keywords)
     return passed

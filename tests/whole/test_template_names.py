@@ -2,21 +2,12 @@
 
 import ast
 
-import pytest
 from jinja2 import nodes
 
+from support import code
 from support.code import ROOT
 
 JINJAS = {"caller", "loop", "super"}
-
-
-@pytest.fixture
-def parsed(app):
-    environment = app.jinja_env
-    return {
-        name: environment.parse((ROOT / "templates" / name).read_text())
-        for name in environment.list_templates()
-    }
 
 
 def calls(template):
@@ -35,9 +26,7 @@ def own(template):
 
 def given_by_views():
     every = [
-        one
-        for file in (ROOT / "micro_projects").rglob("*.py")
-        for one in ast.walk(ast.parse(file.read_text()))
+        one for file in (ROOT / "micro_projects").rglob("*.py") for one in code.nodes(file.relative_to(ROOT))
     ]
     keys = (key for one in every if isinstance(one, ast.Dict) for key in one.keys)
     return {one.arg for one in every if isinstance(one, ast.keyword)} | {
@@ -45,7 +34,7 @@ def given_by_views():
     }
 
 
-def test_what_a_template_calls_it_has_or_is_given(app, parsed):
+def find_undefined_calls(app, parsed):
     known = JINJAS | set(app.jinja_env.globals) | given_by_views()
     with app.test_request_context():
         app.update_template_context(everywhere := {})
@@ -53,16 +42,16 @@ def test_what_a_template_calls_it_has_or_is_given(app, parsed):
         name: {call.node.name for call in calls(template)} - own(template) - known - set(everywhere)
         for name, template in parsed.items()
     }
-    assert {name: those for name, those in lacking.items() if those} == {}
+    return {name: those for name, those in lacking.items() if those}
 
 
-def test_an_address_is_one_that_there_is_with_all_its_parts(app, parsed):
+def find_unbuildable_urls(app, parsed):
     def is_built(endpoint, call):
         given = {keyword.key for keyword in call.kwargs}
         rules = app.url_map.iter_rules(endpoint) if endpoint in app.view_functions else ()
         return any(call.dyn_kwargs or rule.arguments <= given | set(rule.defaults or ()) for rule in rules)
 
-    wrong = [
+    return [
         f"{name}:{call.lineno}"
         for name, template in parsed.items()
         if not name.startswith("demo/")
@@ -70,4 +59,13 @@ def test_an_address_is_one_that_there_is_with_all_its_parts(app, parsed):
         if call.node.name == "url_for" and isinstance(call.args[0], nodes.Const)
         if not is_built(call.args[0].value, call)
     ]
-    assert wrong == []
+
+
+def test_templates_call_only_defined_names_and_build_only_complete_urls(app):
+    environment = app.jinja_env
+    parsed = {
+        name: environment.parse((ROOT / "templates" / name).read_text())
+        for name in environment.list_templates()
+    }
+    assert find_undefined_calls(app, parsed) == {}
+    assert find_unbuildable_urls(app, parsed) == []

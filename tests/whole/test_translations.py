@@ -1,4 +1,4 @@
-"""Every message has its English; and the check itself finds what it should."""
+"""The translation check, which `make check` runs on the application, finds what it should."""
 
 import importlib.util
 from pathlib import Path
@@ -23,13 +23,6 @@ def translations() -> ModuleType:
     sys.modules["translations"] = module
     spec.loader.exec_module(module)
     return module
-
-
-def test_every_message_has_its_english(translations: ModuleType) -> None:
-    wrong = translations.faults()
-    assert not wrong, f"{len(wrong)} (`scripts/translations.py missing` prints what to paste):\n" + "\n".join(
-        wrong[:20]
-    )
 
 
 CODE = """

@@ -13,10 +13,9 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 import pytest
-from babel.messages.extract import extract_from_dir
 
 from support import axe
-from tests.browser.gallery.gallery import ROOT, draw, english, pages
+from tests.browser.gallery.gallery import ROOT, draw, pages
 
 WIDTHS = (320, 390, 1280)
 LOOKS = [("zh", False, "light"), ("zh", False, "dark"), ("zh", True, "light"), ("en", False, "light")]
@@ -194,23 +193,6 @@ def test_a_form_is_sent_once_and_keeps_its_draft(browser: Any, site: str) -> Non
     assert page.evaluate("sent") == [True, False]
     assert Server.posts == ["/save"]
     page.close()
-
-
-def test_every_text_of_the_frame_has_its_english() -> None:
-    known = english()
-    missing = []
-    for folder in ("_frame", "_parts"):
-        texts = extract_from_dir(
-            str(ROOT / "templates" / folder),
-            method_map=[("**.html", "jinja2")],
-            options_map={"**.html": {"newstyle_gettext": "true"}},
-            keywords={"_": None, "ngettext": (1, 2)},
-        )
-        for _file, _line, text, *_rest in texts:
-            one = text if isinstance(text, str) else text[0]
-            if not known.get(one):
-                missing.append(one)
-    assert missing == []
 
 
 def test_the_style_sheet_is_light_and_nothing_is_inline() -> None:

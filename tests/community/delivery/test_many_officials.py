@@ -50,19 +50,19 @@ def test_the_last_is_counted_and_sent_a_code(visits: Visits, officials: list[int
     assert codes.officials_without_code(places.place("FT-LH").path, visits.clock.now()) == len(every) - MANY
 
 
-def test_the_command_prints_for_the_last_too(officials: list[int], tmp_path: Path) -> None:
-    answer = CliRunner().invoke(commands.print_slips, ["FT-LH", str(tmp_path / "slips.pdf")])
+def test_the_command_refuses_more_than_a_file_takes_and_otherwise_prints_for_the_last_too(
+    officials: list[int], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    arguments = ["FT-LH", str(tmp_path / "slips.pdf")]
+    with monkeypatch.context() as patch:
+        patch.setattr(commands, "MOST_SLIPS", MANY - 1)
+        answer = CliRunner().invoke(commands.print_slips, arguments)
+    assert (answer.exit_code, "name a place below it" in answer.output) == (1, True)
+    assert not (tmp_path / "slips.pdf").exists()
+    assert codes.last_code(officials[0]) is None
+
+    answer = CliRunner().invoke(commands.print_slips, arguments)
     assert answer.exit_code == 0, answer.output
     counter.fresh()
     assert codes.last_code(officials[0])
     assert codes.last_code(officials[-1])
-
-
-def test_the_command_refuses_more_than_a_file_takes(
-    officials: list[int], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(commands, "MOST_SLIPS", MANY - 1)
-    answer = CliRunner().invoke(commands.print_slips, ["FT-LH", str(tmp_path / "slips.pdf")])
-    assert (answer.exit_code, "name a place below it" in answer.output) == (1, True)
-    assert not (tmp_path / "slips.pdf").exists()
-    assert codes.last_code(officials[0]) is None

@@ -97,39 +97,41 @@ def test_the_rule_pack_shows_guidance_and_defaults(story, client):
         assert said in page, said
 
 
-@pytest.mark.parametrize(
-    "path",
-    [
-        "/notices/{code}",
-        "/notices/{code}.json",
-        "/notices/{code}.pdf",
-        "/disclosures/QH/1.pdf",
-        "/c/FT-LH/notices",
-        "/objections/{code}-O1",
-        "/log",
-        "/log/QH",
-        "/log/QH/entries",
-        "/log/QH/proof/inclusion?index=0",
-        "/log/QH/proof/consistency?from=1",
-        "/disclosures/QH/1",
-        "/disclosures/QH/1.json",
-        "/lots/{lot}",
-    ],
-)
-def test_pages_cost_the_same_however_much_there_is(story, app, statements, path):
+COUNTED_PATHS = [
+    "/notices/{code}",
+    "/notices/{code}.json",
+    "/notices/{code}.pdf",
+    "/disclosures/QH/1.pdf",
+    "/c/FT-LH/notices",
+    "/objections/{code}-O1",
+    "/log",
+    "/log/QH",
+    "/log/QH/entries",
+    "/log/QH/proof/inclusion?index=0",
+    "/log/QH/proof/consistency?from=1",
+    "/disclosures/QH/1",
+    "/disclosures/QH/1.json",
+    "/lots/{lot}",
+]
+
+
+def test_pages_cost_the_same_however_much_there_is(story, app, statements):
     def asked(client, limit):
-        client.get(url)  # whatever is read once per process
-        statements.clear()
-        answer = client.get(url, headers={"Accept": "text/html"})
-        assert answer.status_code == 200
-        assert len(statements) <= limit, "\n".join(statements)
-        return len(statements)
+        counts = {}
+        for url in urls:
+            client.get(url)  # whatever is read once per process
+            statements.clear()
+            answer = client.get(url, headers={"Accept": "text/html"})
+            assert answer.status_code == 200, url
+            assert len(statements) <= limit, "\n".join([url, *statements])
+            counts[url] = len(statements)
+        return counts
 
     code = story.post("D1", story.subjects(5), **FACTS)
     notice = story.notice(code)
     story.do(objection_actions.file_objection, "resident01", notice, Said(None, "程序不对"))
     lot = prepared(story)
-    url = path.format(code=code, lot=lot.code)
+    urls = [path.format(code=code, lot=lot.code) for path in COUNTED_PATHS]
     sign_due(story.app)
     make_due(story.app)
     first = asked(app.test_client(), 8)

@@ -6,14 +6,13 @@ import ast
 import re
 import sys
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from flask import Flask
 
-import micro_projects
 from micro_projects.kernel.state_machine import Machine
 from micro_projects.supervision.audits.acts.words import TOPICS, WORDS
+from support.code import ROOT, nodes
 
 pytestmark = pytest.mark.integration
 
@@ -22,8 +21,8 @@ ACT = re.compile(r"[a-z_]+\.[a-z_]+")
 
 def written() -> Iterator[str]:
     """The acts named where the journal is written to."""
-    for path in Path(micro_projects.__file__).parent.rglob("*.py"):
-        for node in ast.walk(ast.parse(path.read_text("utf-8"))):
+    for path in (ROOT / "micro_projects").rglob("*.py"):
+        for node in nodes(path.relative_to(ROOT)):
             if isinstance(node, ast.Call) and getattr(node.func, "attr", "") == "write_audit_entry":
                 for part in node.args:
                     if isinstance(part, ast.Constant) and ACT.fullmatch(str(part.value)):
