@@ -35,7 +35,7 @@ LENGTH, GROUP = 8, 4
 """The setup code's length and display grouping: 34.8 random bits, limited to ten wrong attempts per 15 minutes."""
 MISTYPED = Refusal(
     "founding_mistyped",
-    N_("激活码有误，可能输错、少输或多输了一个字符。"),
+    N_("初始化码有误，可能输错、少输或多输了一个字符。"),
     N_("请对照启动程序的窗口再看一遍，一共%(length)d个字。"),
     422,
 )

@@ -118,7 +118,7 @@ def lede(invitation: Procurement | None, compared: Comparison, winner: str, awar
 def lede_when_over(invitation: Procurement | None, came: int) -> str:
     """Return the procurement page's lead sentence for a project terminated without an award."""
     if invitation is not None and invitation.opened_at is None:
-        return str(_("项目已经终止，不再收报价；收到的不开启，谁也看不到金额。"))
+        return str(_("项目已经终止，不再收报价；收到的不开启，网站不向任何人显示金额。"))
     if came:
         return str(_("收到%(n)d份报价。项目已经终止，不再确定中选单位。", n=came))
     return str(_("项目已经终止，不再邀请报价。"))

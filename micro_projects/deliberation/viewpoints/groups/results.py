@@ -75,7 +75,7 @@ class Line:
     side: str
     tenths: int
     elsewhere: int = 0
-    """The same side's share among all other groups, in tenths."""
+    """Share of that side among all other groups, in tenths."""
 
 
 @dataclass(frozen=True, slots=True)
