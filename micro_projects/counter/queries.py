@@ -95,7 +95,7 @@ def offices(person_id: int, now: datetime) -> tuple[str, ...]:
 
 @built_once
 def _offices(person_id: int, today: date) -> Select[str]:
-    """Build the query for the area paths of a person's unexpired roles."""
+    """Build the query for the paths of the administrative areas where a person holds a role that has not expired."""
     query = select(Place.path).join(RoleHolding, RoleHolding.place_id == Place.id)
     not_over = or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > today)
     return query.where(RoleHolding.person_id == person_id, not_over)
@@ -108,7 +108,9 @@ def notices(paths: Sequence[str], now: datetime, limit: int) -> Sequence[Notice]
 
 @built_once
 def _notices(paths: Sequence[str], now: datetime, limit: int) -> Select[Notice]:
-    """Build the query for running notices in these areas."""
+    """Build the query for up to `limit` public notices in these areas that are open to objections, earliest end
+    first.
+    """
     query = select(Notice).where(Notice.path.in_(paths), Notice.ends_at > now, Notice.posted_at <= now)
     return query.order_by(Notice.ends_at, Notice.id).limit(limit)
 
@@ -123,7 +125,9 @@ def open_rounds(place_id: int, now: datetime) -> dict[Round, list[int]]:
 
 @built_once
 def _open_rounds(place_id: int, now: datetime) -> Select[Round, int]:
-    """Build the query for a community's open rounds with their staffed booths."""
+    """Build the query for a community's open voting rounds, newest first, as (round, booth number) rows: one per
+    staffed booth, with None if there is no such booth.
+    """
     staffed = and_(BoothShift.closed_at.is_(None), BoothShift.starts_at <= now, BoothShift.ends_at > now)
     return (
         select(Round, BoothShift.number)

@@ -51,7 +51,8 @@ class Scanned(NamedTuple):
 
 
 def scanned(typed: str) -> Scanned:
-    """Classify typed or scanned input.
+    """Classify text typed or scanned at the service counter as a URL path, voting code, activation code, record
+    code or search words.
 
     A QR code yields a URL, whose fragment may hold a voting or activation code.
     """

@@ -53,7 +53,7 @@ def sheets(place: str) -> Any:
 @bp.get("/c/<place>/counter/seconds/<code>")
 @allow("counter.serve")
 def sheet(place: str, code: str) -> Any:
-    """Show the form for typing the names on a proposal's signature sheet."""
+    """Show the form where a worker types in the residents who seconded a proposal on a paper signature sheet."""
     return _page(*_of(place, code), "")
 
 
@@ -78,7 +78,9 @@ def _page(
     read: Sequence[Line] = (),
     refused: Refused | None = None,
 ) -> Any:
-    """Render the signature sheet page with lookup results; return it with its HTTP status."""
+    """Render the page for entering a proposal's paper seconds, with the roll matches in `read`; return (HTML,
+    status).
+    """
     record_version(proposal.version)
     page = render_template(
         "counter/sheet.html",
@@ -96,7 +98,9 @@ def _page(
 @bp.post("/c/<place>/counter/seconds/<code>")
 @allow("proposal.second")
 def sheet_post(place: str, code: str) -> Any:
-    """Look up the typed names, or record seconds for the ticked residents in one transaction."""
+    """Handle a paper signature sheet seconding a proposal: look up the typed names on the roll or, on confirmation,
+    record a second for each ticked resident in one transaction and redirect.
+    """
     community, proposal = _of(place, code)
     typed, ticked = request.form.get("names", "")[:6000], request.form.getlist("entry")
     read: Sequence[Line] = ()
@@ -119,7 +123,9 @@ def sheet_post(place: str, code: str) -> Any:
 
 
 def _read(proposal: Proposal, found: Sequence[Found]) -> list[Line]:
-    """Turn roll search results into sheet lines with eligible matches and the reason a name does not count."""
+    """Return a line per name on a proposal's signature sheet, with the matching residents who may second it and any
+    reason the name does not count.
+    """
     there = seconding_queries.seconding(proposal.id, [hit.entry.id for one in found for hit in one.hits])
     seen: set[int] = set()
     read = []
@@ -133,7 +139,11 @@ def _read(proposal: Proposal, found: Sequence[Found]) -> list[Line]:
 
 
 def _why_not(proposal: Proposal, found: Found, only: Hit | None, there: set[int], seen: set[int]) -> str:
-    """Return the code for why a name on the sheet does not count, or an empty string."""
+    """Return why a name on a proposal's signature sheet cannot second it, or an empty string.
+
+    The reasons are `short`, `none` (no match), `twice` (in `seen`), `already` (in `there`, the existing seconders)
+    and `author`.
+    """
     if not found.hits:
         return "short" if found.too_short else "none"
     if only is None:

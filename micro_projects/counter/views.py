@@ -34,7 +34,7 @@ _SERVE = frozenset({"worker", "admin"})
 @bp.get("/counter")
 @allow("counter.serve")
 def start() -> Any:
-    """Redirect to the user's counter, or offer a choice if they serve several communities."""
+    """Redirect to the service counter of the user's community, or offer a choice if they serve several."""
     mine = communities(get_actor())
     if len(mine) == 1:
         return redirect(url_for("counter.counter", place=mine[0].code), 303)
@@ -42,7 +42,7 @@ def start() -> Any:
 
 
 def communities(who: Actor) -> list[Any]:
-    """Return the communities whose counter the actor may staff."""
+    """Return the communities whose service counter the actor may staff, as a worker or administrator."""
     paths = [one.path for one in who.holdings if one.role in _SERVE]
     return [place for place in places.communities() if any(place.path.startswith(path) for path in paths)]
 
@@ -50,7 +50,7 @@ def communities(who: Actor) -> list[Any]:
 @bp.get("/c/<place>/counter")
 @allow("counter.serve")
 def counter(place: str) -> Any:
-    """Show the counter's search field."""
+    """Show a community's service counter page, where staff search for a resident or scan a code."""
     return _asking(place)
 
 
@@ -64,7 +64,8 @@ def _asking(place: str, typed: str = "", **shown: Any) -> str:
 @bp.post("/c/<place>/counter")
 @allow("counter.serve")
 def brought(place: str) -> Any:
-    """Redirect typed or scanned input to its resident, ballot or page.
+    """Redirect input typed or scanned at the service counter to its resident, ballot or page, or show the roll
+    search results.
 
     A POST, so the input stays out of URLs and logs.
     """
@@ -99,8 +100,10 @@ def _letter(place: str, typed: str) -> Any:
 
 
 def _inside(path: str, community: Place) -> str:
-    """Map a scanned path to a safe local URL: a notice for its QR code, or the signature sheet for a proposal
-    seeking seconds.
+    """Map a path scanned at the service counter to a safe local URL.
+
+    A notice's QR code leads to the notice, a proposal seeking seconds to its signature sheet, and an unknown path
+    back to the counter. Other paths are unchanged.
     """
     place = community.code
     path = same_site(path, url_for("counter.counter", place=place))

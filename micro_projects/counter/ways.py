@@ -54,7 +54,9 @@ class Group:
 
 
 def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> list[Group]:
-    """Return the groups of actions available for a resident. An administrator gets only account and roll actions."""
+    """Return the groups of actions that service counter staff can take for a resident: voting, proposals,
+    objections, service requests and account help. An administrator gets only account and roll actions.
+    """
     if not is_worker(get_actor(), place.path):
         return _account(place, who, now)
     found = [
@@ -118,7 +120,7 @@ def _reported(place: Place, who: Hit) -> Iterator[Group]:
 
 
 def _needing(place: Place, who: Hit) -> Group:
-    """Return the action group for registering a need on the resident's behalf."""
+    """Return the service counter's action group for registering a resident's need for neighbourhood help."""
     url = url_for("neighbourhood.register_need", place=place.code, resident=who.entry.code)
     return Group(_("邻里互助"), [Way(_("登记需要什么，请单位来办"), url)])
 
@@ -197,7 +199,11 @@ def _casting(round_: Round, who: Hit, booths: Sequence[int]) -> Iterator[Way]:
 
 
 def _account(place: Place, who: Hit, now: datetime) -> list[Group]:
-    """Return the groups of account and roll actions. Accounts of role holders may need an administrator."""
+    """Return the service counter's action groups for a resident's account activation, password reset and roll
+    entry.
+
+    Accounts of role holders may need an administrator.
+    """
     mend = Way(
         _("更正信息、移出名册"), url_for("people.roll_entry", place=place.code, code=who.entry.code, mend=1)
     )

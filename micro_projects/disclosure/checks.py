@@ -84,10 +84,11 @@ def gates() -> Iterator[Finding]:
 def behind(
     acts: Mapping[str, str], *, votes: Mapping[str, str] | None = None, reviews: Sequence[str] = ()
 ) -> Iterator[Finding]:
-    """Yield a finding for each audited step taken before the notice it waits for had released its subject.
+    """Yield an integrity finding for each audited action taken while a public notice was still holding its subject
+    back.
 
-    `acts` maps a step to its notice kind. `votes` maps a notice kind to the step that requires a new notice each
-    time. Steps taken from a state in `reviews` are exempt.
+    `acts` maps an action to the notice kind it must wait for. `votes` maps a notice kind to the vote action after
+    which a new notice is required. Actions taken from a state in `reviews` are exempt.
     """
     for kind in sorted(set(acts.values())):
         gone = _let_go(kind)
@@ -103,7 +104,9 @@ def behind(
 
 
 def _let_go(kind: str) -> ColumnElement[bool]:
-    """Return the SQL condition that the latest `kind` notice had released a `JournalEntry`'s subject in time."""
+    """Return the SQL condition that, when an audited action (`JournalEntry`) was taken, the latest public notice of
+    `kind` had already released its hold on the subject.
+    """
     released = (
         select(NoticeSubject.released_at)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
@@ -117,7 +120,9 @@ def _let_go(kind: str) -> ColumnElement[bool]:
 
 
 def _voted_since(kind: str, act: str) -> ColumnElement[bool]:
-    """Return the SQL condition that a vote preceding a `JournalEntry` had no full notice of its own by then."""
+    """Return the SQL condition that an audited action (`JournalEntry`) follows a vote (the action `act`) on its
+    subject with no public notice of `kind`, supplements aside, posted in between.
+    """
     vote = get_alias(JournalEntry, "vote")
     told = told_in_full(kind, vote.subject_id).where(Notice.posted_at.between(vote.at, JournalEntry.at))
     before = (vote.subject_id == JournalEntry.subject_id) & (vote.id < JournalEntry.id)
@@ -176,7 +181,9 @@ def _nodes(leaves: list[bytes]) -> Iterator[tuple[int, int, bytes]]:
 
 
 def _parts(session: Session, log: Log, first: int, last: int) -> Parts:
-    """Load the parts of a log's entries from index `first` to `last`, by index and name."""
+    """Load the content parts (text, facts, attachments) of a log's entries `first` to `last` inclusive, by index
+    and name.
+    """
     found: Parts = defaultdict(dict)
     within = (ContentPart.log_id == log.id, ContentPart.index >= first, ContentPart.index <= last)
     for part in session.scalars(select(ContentPart).where(*within)):

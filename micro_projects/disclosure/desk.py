@@ -64,7 +64,7 @@ OTHER_DECIDES = N_("由没有参与的专员裁决")
 
 
 def _objection(mine: Mine) -> DeskItem:
-    """Return the task list item for a person's part in an objection."""
+    """Return the task list item for an objection, worded for the person's role: handler, panel member or objector."""
     one = mine.objection
     what = OBJECTIONS[mine.part, one.state]
     waits = mine.part == "objector" and one.state in ("received", "acknowledged")

@@ -43,7 +43,11 @@ def at_board(actor: Actor, now: datetime) -> Sequence[AtBoard]:
 
 @built_once
 def _at_board(actor: Actor, now: datetime) -> Executable:
-    """Build the query for (notice, task) of a worker's notice board and letter box tasks."""
+    """Build the query for a community worker's (notice, task) rows.
+
+    The task is `look` (check a reported copy), `post`, `new` (replace the paper after an extension) or `box` (empty
+    the letter box).
+    """
     waiting = exists().where(NoticeSubject.notice_id == Notice.id, NoticeSubject.released_at.is_(None))
     theirs = select(Place.id).where(in_or_below(Place.path, actor.paths("worker")))
     to_post = (Notice.ends_at > now) & ~down_queries.hangs()
@@ -67,7 +71,9 @@ def _outdated() -> ColumnElement[bool]:
 
 
 def _wanted() -> ColumnElement[bool]:
-    """Return the SQL condition that a `Lot` still needs to be drawn for its purpose."""
+    """Return the SQL condition that a random draw (`Lot`) is still needed, according to the hook for its purpose;
+    true if there is no hook.
+    """
     purposes = disclosure_hooks.select_lot_needed.kinds()
     return case(
         *((Lot.purpose == one, disclosure_hooks.select_lot_needed(one)) for one in purposes), else_=true()
@@ -88,7 +94,9 @@ def lots_without_number(actor: Actor) -> Sequence[Lot]:
 
 @built_once
 def _lots_without_number(actor: Actor) -> Executable:
-    """Build the query for the draws whose public number the actor can enter."""
+    """Build the query for the pending random draws whose public seed number the actor can enter, earliest due
+    first.
+    """
     query = select(Lot).where(
         in_or_below(Lot.path, actor.paths(*ENTER_NUMBERS)),
         Lot.drawn_at.is_(None),

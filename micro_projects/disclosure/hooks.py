@@ -66,7 +66,9 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
 
 
 def lot_wanted() -> ColumnElement[bool]:
-    """Return the SQL condition that a `Lot` is the current panel draw of an undecided objection."""
+    """Return the SQL condition that a random draw (`Lot`) is the one selecting the panel for an undecided
+    objection.
+    """
     return exists().where(Objection.panel_lot_id == Lot.id, Objection.state.in_(("received", "acknowledged")))
 
 

@@ -36,9 +36,9 @@ def apply_upheld_objection_in_bulk(
 
 @KindHook
 def select_lot_needed() -> ColumnElement[bool]:
-    """Optional: return the SQL condition on `Lot` that its draw is still needed.
+    """Optional: return the SQL condition that a random draw (`Lot`) is still needed.
 
-    The kind is the lot's purpose.
+    Implementations are registered by the draw's purpose.
     """
 
 

@@ -32,7 +32,9 @@ HANDLERS_IN_A_TICK = 3
 
 
 def gates(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each notice hold that can be released now."""
+    """Yield a scheduler job item for each subject whose public notice has run out unopposed, so that its hold can
+    be released.
+    """
     for release in queries.releasable(now):
         yield Due(f"{release.notice_id}:{release.subject_id}", release.due_at)
 
@@ -60,9 +62,11 @@ class _Asking:
     asked: int = 0
 
     def set_aside(self, now: datetime) -> list[Objection]:
-        """Check the next handlers in the queue and return the objections they must be recused from.
+        """Check the next few queued objection handlers for conflicts of interest and return the objections they
+        must be recused from.
 
-        A handler stays in the queue until no such objection is left.
+        The queue is refilled hourly and after each audited action. A handler stays in it until no such objection is
+        left.
         """
         first, since = self.since is None, (now.date(), now.hour, newest_act(now))
         if since != self.since:
@@ -119,7 +123,9 @@ def _objection(due: Due) -> Objection:
 
 
 def outages(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each notice owed time for an outage, dated so that it runs before any release."""
+    """Yield a scheduler job item for each public notice whose period must be extended for a system outage, dated so
+    that it runs before any hold is released.
+    """
     for one in extension_queries.owed():
         yield Due(f"{one.notice.id}:{one.outage.id}", one.outage.starts_at)
 
@@ -132,7 +138,9 @@ def after_outage(due: Due, now: datetime) -> None:
 
 
 def holidays(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each notice affected by new holidays, dated so that it runs before any release."""
+    """Yield a scheduler job item for each public notice whose period must be extended for new holidays, dated so
+    that it runs before any hold is released.
+    """
     for notice in extension_queries.over_holidays():
         yield Due(f"{notice.id}:{notice.calendar_version}", notice.posted_at)
 

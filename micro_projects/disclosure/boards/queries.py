@@ -32,12 +32,16 @@ def hinted() -> ColumnElement[bool]:
 
 
 def _found() -> ColumnElement[bool]:
-    """Return the SQL condition that a `PostingReport`'s copy was confirmed missing or damaged."""
+    """Return the SQL condition that the printed notice recorded by a `PostingReport` was confirmed missing or
+    damaged.
+    """
     return exists().where(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(True))
 
 
 def last_fell() -> Subquery:
-    """Return a subquery of `notice_id` and `at`, the latest time a copy of that notice was confirmed down."""
+    """Return a subquery of `notice_id` and `at`, the latest time since which a printed copy of that notice was
+    confirmed missing or damaged.
+    """
     return (
         select(PostingReport.notice_id.label("notice_id"), func.max(SheetDown.told_at).label("at"))
         .join(SheetDown, and_(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(True)))
@@ -63,7 +67,9 @@ class Hung(NamedTuple):
 
 
 def unlooked() -> ScalarSelect[int]:
-    """Return a correlated subquery counting the unchecked damage reports on a `PostingReport`."""
+    """Return a correlated subquery counting the unchecked reports that a `PostingReport`'s printed notice is
+    missing or damaged.
+    """
     return (
         select(func.count())
         .where(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(None))
@@ -96,7 +102,7 @@ def boards(place_id: int) -> Sequence[str]:
 
 @built_once
 def _select_boards(place_id: int) -> Select[str]:
-    """Build the query for an area's recently used board names."""
+    """Build the query for the names of the notice boards an area has posted on, most recently used first."""
     return (
         select(PostingReport.board)
         .join(Notice, Notice.id == PostingReport.notice_id)

@@ -64,12 +64,16 @@ def look_down(code: str, nth: int, word: str) -> Any:
 
 @bp.app_template_global()
 def hints_shown(report_id: int) -> str:
-    """Return a version hash of a copy's pending damage reports, so that dismissing them ignores later ones."""
+    """Return a hash of the pending damage reports on a posted notice, for the dismissal form to detect newer
+    reports.
+    """
     return hash_version(_hints(report_id))
 
 
 def _hints(report_id: int) -> str:
-    """Return the ids of a copy's pending damage reports as a string, for version hashing."""
+    """Return the ids of the pending damage reports on a posted notice as one string, to be hashed for detecting
+    changes.
+    """
     return str([one.id for one in down_queries.hints(report_id)])
 
 
@@ -80,7 +84,9 @@ def _nth(one: Notice, nth: int) -> Hung:
 
 
 def _offered(form: TellDown, every: Any) -> TellDown:
-    """Fill the form's choices with the copies still posted and the damage types, and return it."""
+    """Fill the form for reporting a damaged printed notice with the copies in `every` that are still posted and the
+    damage types, and return it.
+    """
     form.sheet.choices = [
         SelectChoice(str(nth), hung.report.board) for nth, hung in enumerate(every, 1) if hung.found is None
     ]

@@ -68,7 +68,9 @@ def words(lang: str, *, script: bool = True) -> dict[str, str]:
 
 @cache
 def script() -> str:
-    """Return the verification script as one JavaScript module: the vendored Ed25519 library, then our modules."""
+    """Return the in-browser log verification script as one JavaScript module: the vendored Ed25519 library, then
+    our modules.
+    """
     vendored = (TOP / "static" / "vendor" / ED25519).read_text(encoding="utf-8")
     kept = _EXPORTED.sub(r"return {\1};", _STATIC.sub("", vendored))
     pieces = [f"const ed25519 = (() => {{\n{kept}}})();\n"]
@@ -114,13 +116,13 @@ def page_hash() -> str:
 
 
 def _script_block() -> str:
-    """Return the exact content of the inline script element in `check.html`."""
+    """Return the exact content of the inline script element in `check.html`, the standalone log verification page."""
     return "\n" + script()
 
 
 @cache
 def _style_block() -> str:
-    """Return the exact content of the inline style element in `check.html`."""
+    """Return the exact content of the inline style element in `check.html`, the standalone log verification page."""
     css = TOP / "static" / "css"
     return (
         "\n"

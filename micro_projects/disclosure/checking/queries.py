@@ -19,7 +19,9 @@ class At(NamedTuple):
 
 
 def redactions_of(entry: LogEntry, log: str) -> dict[str, At]:
-    """Return the position of the newest redaction entry for each redacted part of `entry`, in one query."""
+    """Return the position of the newest log entry recording the redaction of each redacted content part of `entry`,
+    by part name, in one query.
+    """
     query = (
         select(Log.code, LogEntry.index, ContentPart.body)
         .join(Log, Log.id == LogEntry.log_id)

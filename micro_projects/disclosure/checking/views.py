@@ -36,7 +36,9 @@ def check(log: str, index: int) -> Any:
 @bp.get("/disclosures/<log>/<int:index>/withheld.json")
 @allow("disclosure.read")
 def withheld(log: str, index: int) -> Any:
-    """Return JSON locating the redaction entry for each redacted part, so that the client can verify it."""
+    """Return JSON that maps each redacted content part of a log entry to the log entry recording its redaction, for
+    clients to verify.
+    """
     named = check_queries.redactions_of(page_queries.leaf(log, index).entry, log)
     parts = {name: {"log": at.log, "index": at.number} for name, at in named.items()}
     return _readable(jsonify(log=log, index=index, parts=parts))
@@ -63,7 +65,9 @@ def _readable(answer: Response) -> Response:
 @bp.get("/check.js")
 @allow("disclosure.read")
 def check_script() -> Any:
-    """Serve the verification script, identical to the one inlined in `check.html`."""
+    """Serve the JavaScript that verifies public log entries in the browser, identical to the copy inlined in
+    `check.html`.
+    """
     answer = Response(checking.script(), mimetype="text/javascript")
     if request.args.get("v") == checking.script_hash():
         answer.headers["Cache-Control"] = "public, max-age=31536000, immutable"
@@ -73,7 +77,9 @@ def check_script() -> Any:
 @bp.get("/check.html")
 @allow("disclosure.read")
 def check_file() -> Any:
-    """Serve the standalone `check.html`, matching the hash shown on printed notices."""
+    """Serve `check.html`, the standalone page for verifying public log entries, matching the hash shown on printed
+    notices.
+    """
     answer = Response(checking.page_bytes(), mimetype="text/html")
     answer.headers["Content-Security-Policy"] = f"{checking.policy()}; frame-ancestors 'none'"
     answer.headers["Cache-Control"] = "public, no-cache"

@@ -18,7 +18,9 @@ class OwnPart(str):
     about: str
 
     def __new__(cls, text: str, about: str) -> OwnPart:
-        """Create the marked string; `about` is the prefix of the part's name."""
+        """Create a string marked to be stored in a log entry as a separately redactable part; `about` (`person` or
+        `said`) prefixes the part's name.
+        """
         made = super().__new__(cls, text)
         made.about = about
         return made
@@ -35,14 +37,19 @@ def mark_user_text(words: str) -> str:
 
 
 def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
-    """Replace marked strings in `facts` with part references; return the new facts and the texts by part name.
+    """Move names and user text (`OwnPart` strings) out of a log entry's facts so that each can be redacted
+    separately.
 
-    Parts are numbered in order of appearance, with keys sorted.
+    Returns (facts with references such as `{"part": "person-1"}`, texts by part name). Parts are numbered in order
+    of appearance, with keys sorted.
     """
     parts: dict[str, str] = {}
     counts: dict[str, int] = {}
 
     def walk(value: Any) -> Any:
+        """Return a copy of `value` with each redactable string replaced by a reference, collecting its text in
+        `parts`.
+        """
         if type(value) is str:
             return value
         if isinstance(value, OwnPart):
@@ -70,7 +77,9 @@ WITHHELD = Withheld()
 
 
 def put_together(facts: Any, texts: Mapping[str, str | None]) -> Any:
-    """Return `facts` with each part reference replaced by its text, or by `WITHHELD` if it is redacted."""
+    """Return a log entry's facts with each reference such as `{"part": "person-1"}` replaced by its text from
+    `texts`, or by the `WITHHELD` placeholder if it is redacted.
+    """
     if isinstance(facts, dict):
         if is_reference(facts):
             text = texts.get(facts["part"])
@@ -82,7 +91,9 @@ def put_together(facts: Any, texts: Mapping[str, str | None]) -> Any:
 
 
 def is_reference(value: Mapping[str, Any]) -> bool:
-    """Return whether a dict in the facts is a part reference such as `{"part": "person-1"}`."""
+    """Return whether a dict in a log entry's facts stands for separately stored text, as `{"part": "person-1"}`
+    does.
+    """
     return len(value) == 1 and isinstance(value.get("part"), str)
 
 

@@ -35,7 +35,9 @@ _NUMBER = re.compile(r"([a-z]+)-([0-9]+)")
 
 
 def part_name(name: str) -> str:
-    """Return the translated display name of an entry's part, or `name` itself if it has none."""
+    """Return the translated display name of a log entry's content part, such as `photo-2`, or `name` itself if it
+    has none.
+    """
     found = _NUMBER.fullmatch(name)
     if found and found[1] in NUMBERED:
         return str(_(NUMBERED[found[1]], n=found[2]))

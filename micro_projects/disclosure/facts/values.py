@@ -49,7 +49,7 @@ class Where:
     key: str = ""
 
     def under(self, key: str) -> Where:
-        """Return the context for values nested under `key`."""
+        """Return the label lookup context for log entry facts nested under `key`, keeping the entry kind."""
         return Where(self.kind, key)
 
     @property
@@ -62,7 +62,9 @@ NOWHERE = Where()
 
 
 def label(key: str, at: Where = NOWHERE) -> str:
-    """Return the translated label of a fact key in context `at`; an unknown key has its underscores replaced."""
+    """Return the translated label of a key in a log entry's facts, preferring one specific to the entry kind or
+    parent key in `at`. An unknown key is returned with spaces for underscores.
+    """
     if key in LABELS_AT.get(at.named, ()):
         return str(_(LABELS_AT[at.named][key]))
     return _(LABELS[key]) if key in LABELS else key.replace("_", " ")

@@ -72,9 +72,10 @@ def block(
     *,
     short: bool = False,
 ) -> Block:
-    """Format `facts` as a `Block` for display, omitting empty values and the keys in `without`.
+    """Format a log entry's `facts` as a `Block` of labelled lines and tables, omitting empty values and the keys in
+    `without`.
 
-    `at` is the context for labels. `short` truncates lists longer than `LONG`.
+    `at` is the entry kind and parent key, which select the labels. `short` truncates very long lists.
     """
     lines: list[tuple[str, FormattedFact]] = []
     prose: list[tuple[str, FormattedFact]] = []
@@ -128,7 +129,9 @@ def _days(facts: Mapping[str, Any]) -> Table | None:
 
 
 def with_titles(facts: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a copy of the facts with a title added to each voted project; the log has only code and text hash."""
+    """Return a copy of a log entry's facts with a title added to each row of `projects`; the log has only code and
+    text hash.
+    """
     listed = facts.get("projects")
     rows = [row for row in listed if isinstance(row, dict)] if isinstance(listed, list) else []
     codes = [row["code"] for row in rows if isinstance(row.get("code"), str)]
@@ -166,7 +169,9 @@ LAST = ("version", "text_hash", "frozen_hash", "pack_hash", "population", "log_r
 
 
 def _order(key: str, at: Where) -> tuple[int, str]:
-    """Return the display sort key of a fact key in context `at`."""
+    """Return the sort key that orders a log entry's fact for display: the column order set for the entry kind or
+    parent key in `at`, then common keys, the rest alphabetically, and hashes last.
+    """
     columns = COLUMNS.get(at.named, ())
     if key in columns:
         return columns.index(key) - len(columns), key
@@ -185,7 +190,9 @@ def _flat(key: str, value: Any, at: Where) -> str:
 
 
 def _begun(key: str, values: list[Any], at: Where) -> str:
-    """Format a list on one line, giving only its start and length if it is longer than `LONG`."""
+    """Format a list from a log entry's facts on one line, giving only its first items and its length if it is very
+    long.
+    """
     if len(values) <= LONG:
         return _flat(key, values, at)
     first = _flat(key, values[:BEGINNING], at)
@@ -195,7 +202,7 @@ def _begun(key: str, values: list[Any], at: Where) -> str:
 
 
 def _named(key: str, value: Mapping[str, Any], at: Where) -> Block:
-    """Format the nested dict under `key` as a titled block."""
+    """Format the dict nested under `key` in a log entry's facts as a titled block for display."""
     if key in MAPS or key in BOOLEANS:
         lines = [(_own_key(key, k, at), _of_map(key, v, at)) for k, v in sorted(value.items())]
         return Block(label(key), lines)
@@ -205,14 +212,19 @@ def _named(key: str, value: Mapping[str, Any], at: Where) -> Block:
 
 
 def _own_key(key: str, own: str, at: Where) -> str:
-    """Return the label for `own`, a date or code used as a key in the dict under `key`."""
+    """Return the display label of `own`, a date or code that is a key of the dict under `key` in a log entry's
+    facts.
+    """
     if DATE.fullmatch(own):
         return day(datetime.fromisoformat(own).date())
     return str(_(disclosure_codes.word(MAPS[key], own, at.kind) or own))
 
 
 def _of_map(key: str, value: Any, at: Where) -> FormattedFact:
-    """Format one value of the dict under `key`, which is keyed by code or date."""
+    """Format for display one value of a dict in a log entry's facts.
+
+    The dict's own name, `key`, decides whether it is money or a labelled boolean.
+    """
     if isinstance(value, bool) and key in BOOLEANS:
         return FormattedFact(_(BOOLEANS[key][0 if value else 1]))
     return format_fact("fen" if key in MONEY else key, value, at)
@@ -226,7 +238,9 @@ def _listed(
     inner: list[Block],
     short: bool,
 ) -> None:
-    """Format a list of dicts, appending one table to `tables` if they are flat or one block each to `inner`."""
+    """Format a list of dicts from a log entry's facts: append one table to `tables` if they are flat, otherwise one
+    block per dict to `inner`.
+    """
     if all(not isinstance(v, dict | list) for row in rows for v in row.values()):
         tables.append(table(key, rows, at))
         return
@@ -283,7 +297,9 @@ _COLUMNS = (
 
 
 def _glance(row: Mapping[str, Any]) -> list[FormattedFact | None]:
-    """Return one proposal's cells for the summary table, in `_COLUMNS` order."""
+    """Return one proposal's cells for a notice's summary table: title, code, outcome, reason, amount and council
+    vote, with None for empty ones.
+    """
     text = row["text"] if isinstance(row.get("text"), dict) else {}
     amount = row.get("price") or row.get("estimate") or text.get("estimate")
     why = _("：").join(format_fact(k, row[k]).text for k in ("ground", "reason") if row.get(k))

@@ -258,6 +258,7 @@ def reader(log_id: int) -> merkle.Read:
     """Return a function that reads a stored Merkle node of the log by level and index."""
 
     def read(level: int, index: int) -> bytes:
+        """Return the stored hash of the Merkle node at this level and index."""
         stored: bytes = db.session.scalars(*_node(log_id, level, index)).one()
         return stored
 

@@ -59,7 +59,9 @@ class Ordered(NamedTuple):
 
 
 def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
-    """Complete as many of these draws as fit in one short transaction, leaving the rest to the scheduler."""
+    """Rank and publish as many of these random draws as fit in one short transaction, leaving the rest to the
+    scheduler.
+    """
     sizes = _sizes([lot.id for lot in lots])
     space = AT_ONCE
     for lot in lots:
@@ -71,7 +73,10 @@ def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
 
 
 def ordered(lot: Lot) -> Ordered:
-    """Compute a draw's order from its population, log root and public number, without storing it."""
+    """Compute a random draw's order from its entrants, log root and public number, without storing it.
+
+    Returns the draw, the member ids in order, and whether the entrants' rows have yet to be inserted.
+    """
     assert lot.number is not None
     unwritten = population.waiting(lot.id)
     codes = unwritten or population.of_lot(lot.id)
@@ -82,7 +87,7 @@ def ordered(lot: Lot) -> Ordered:
 
 
 def _sizes(ids: Sequence[int]) -> dict[int, int]:
-    """Return the number of `LotPlace` rows of each draw that has any, by draw id."""
+    """Return the number of stored entrants (`LotPlace` rows) of each random draw that has any, by draw id."""
     query = select(LotPlace.lot_id, func.count()).where(LotPlace.lot_id.in_(ids)).group_by(LotPlace.lot_id)
     return {row[0]: row[1] for row in db.session.execute(query)}
 
@@ -145,7 +150,7 @@ def _of(due: Due) -> tuple[Lot, int]:
 
 
 def _ahead(due: Due) -> Ordered:
-    """Compute the draw's order before the write lock is taken.
+    """Compute and return the order of a job item's random draw before the write lock is taken.
 
     Once a large draw is fully ranked, refresh the planner statistics of `LotPlace`: triggers query it for every row
     written afterwards.
@@ -158,7 +163,9 @@ def _ahead(due: Due) -> Ordered:
 
 
 def _go_on(due: Due, now: datetime, drawn: Ordered) -> None:
-    """Write a draw's next batch of ranks, or complete the draw if all are written."""
+    """Write the next batch of entrant ranks of a job item's random draw, or complete and publish the draw if all
+    are written.
+    """
     lot, ranked = _of(due)
     if ranked < len(drawn.members):
         _rank(lot, drawn, ranked, ranked + RANKS)

@@ -42,7 +42,9 @@ def form(log: str, entry: LogEntry, parts: Parts, folder: str = "parts") -> byte
 
 
 def _part(part: ContentPart, line: Mapping[str, Any], folder: str) -> dict[str, Any]:
-    """Return a part's JSON form: media type, size, salt, and its text or file path."""
+    """Return the JSON form of a log entry's content part: media type and size from its manifest `line`, salt, and
+    its text or its file path under `folder`.
+    """
     assert part.salt is not None and part.body is not None
     told = {"media": line["media"], "size": line["size"], "salt": part.salt.hex()}
     if is_text(part):
@@ -51,7 +53,7 @@ def _part(part: ContentPart, line: Mapping[str, Any], folder: str) -> dict[str, 
 
 
 def is_text(part: ContentPart) -> bool:
-    """Return whether a part is inlined in the JSON form as UTF-8 text."""
+    """Return whether a log entry's content part is plain text or JSON, and so is inlined in the entry's JSON form."""
     return part.media in TEXTS
 
 
@@ -68,12 +70,16 @@ def tag(form: bytes) -> str:
 
 
 def batch_size(log: Log, number: int) -> int:
-    """Return how many entries batch `number` of the log currently holds."""
+    """Return how many entries the log currently has in download batch `number`, counting from 0; a full batch has
+    256.
+    """
     return max(0, min(BATCH, log.size - number * BATCH))
 
 
 def batch_tag(log: Log, number: int) -> str:
-    """Return a batch's ETag, computed from its size and redacted parts without building the batch."""
+    """Return the ETag of a download batch of log entries, computed from its size and redactions without building
+    it.
+    """
     low = number * BATCH
     query = (
         select(ContentPart.index, ContentPart.name)
@@ -90,7 +96,9 @@ def batch_tag(log: Log, number: int) -> str:
 
 
 def batch(log_id: int, code: str, number: int, size: int) -> Iterator[bytes]:
-    """Yield the first `size` entries of batch `number` as JSON lines, streaming from two queries."""
+    """Yield the first `size` log entries of download batch `number` (256 each) as JSON lines, streaming from two
+    queries.
+    """
     low = number * BATCH
     for entry, parts in read(log_id, LogEntry.index.between(low, low + size - 1)):
         yield form(code, entry, parts) + b"\n"

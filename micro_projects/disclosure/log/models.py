@@ -157,7 +157,8 @@ class NoticeSubject(Base):
 
     @classmethod
     def waits(cls) -> ColumnElement[bool]:
-        """Return the SQL condition that the subject is held and not yet released.
+        """Return the SQL condition that a public notice holds back the subject's next step and has not released it
+        yet.
 
         Many rows are gated and many are never released, but few are both. With a plain test PostgreSQL expects a
         fifth of the table and scans it all; a range with an opaque bound makes it expect few rows.

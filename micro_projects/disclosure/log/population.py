@@ -28,7 +28,9 @@ class Population(dict[str, int]):
 
 
 def waiting(lot_id: int) -> dict[str, int]:
-    """Return member ids by code for a large draw that is not complete; empty for any other draw."""
+    """Return the entrants' member ids by draw code for a large random draw that is not complete; empty for any
+    other draw.
+    """
     words = (
         db.session.scalar(select(LotPopulation.places).where(LotPopulation.lot_id == lot_id)) or ""
     ).split()

@@ -48,7 +48,9 @@ def posted(code: str) -> bool:
 
 
 def newest(subject_id: int, kind: str) -> tuple[Notice, NoticeSubject] | None:
-    """Return a subject's newest notice of `kind` with its hold row, or None."""
+    """Return a subject's newest public notice of `kind` with the row recording whether it released the subject, or
+    None.
+    """
     row = db.session.execute(*_newest(subject_id, kind)).first()
     return (row[0], row[1]) if row else None
 
@@ -73,13 +75,15 @@ def newest_of_each(subject_ids: Sequence[int], kind: str) -> dict[int, Notice]:
 
 
 def next_number(owner_code: str, kind: str) -> int:
-    """Return the sequence number for the owner's next notice of this kind, starting at 1."""
+    """Return the sequence number, starting at 1, for the next notice of `kind` filed under a cycle or project code."""
     return (db.session.scalar(*_next_number(owner_code, kind)) or 0) + 1
 
 
 @built_once
 def _next_number(owner_code: str, kind: str) -> Select[int]:
-    """Build the query for the highest sequence number among an owner's notices of `kind`."""
+    """Build the query for the highest sequence number among the notices of `kind` filed under a cycle or project
+    code.
+    """
     return select(func.max(Notice.number)).where(Notice.owner_code == owner_code, Notice.kind == kind)
 
 
@@ -179,7 +183,9 @@ def _replaced() -> ColumnElement[bool]:
 
 
 def gate_to_come() -> ColumnElement[bool]:
-    """Return the SQL condition that a `Notice` will still release a `NoticeSubject` unless an objection is upheld."""
+    """Return the SQL condition that a public notice has yet to release its hold on a subject and still can: it has
+    a period, still applies, was not replaced and has no upheld objection.
+    """
     barred = exists().where(
         Objection.notice_id == Notice.id,
         Objection.state == "upheld",
@@ -226,7 +232,8 @@ def holding(kind: str, subject_id: object) -> ColumnElement[bool]:
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """Return the SQL condition that a cycle has an open objection or an unreleased D1, D2 or D3 notice.
+    """Return the SQL condition that a cycle has an open objection, or a notice of proposals, deliberation or
+    results (D1–D3) that is still holding a subject back.
 
     Such a notice can still be objected to or extended, and the first D1's period is also the appeal period (P4).
     """
@@ -238,7 +245,9 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def unfinished(cycle_id: int) -> bool:
-    """Return whether a cycle has an open objection or an unreleased D1, D2 or D3 notice."""
+    """Return whether a cycle has an open objection, or a notice of proposals, deliberation or results (D1–D3) that
+    is still holding a subject back.
+    """
     return bool(db.session.scalar(select(cycle_waits(literal(cycle_id)))))
 
 
@@ -261,7 +270,9 @@ def subjects(notice_id: int) -> Sequence[InNotice]:
 
 @built_once
 def _subjects(notice_id: int) -> Executable:
-    """Build the query for a notice's subjects, with release times and open objection counts."""
+    """Build the query for a notice's subjects, sorted by code: kind, id, code, release time, open objection count,
+    and whether it was released with no step waiting.
+    """
     held = (
         select(func.count())
         .where(Objection.notice_id == notice_id, Objection.holds(NoticeSubject.subject_id))
@@ -303,9 +314,9 @@ def running(path: str, now: datetime, limit: int = 20) -> Sequence[Notice]:
 
 
 def disclosed(now: datetime) -> tuple[int, ...]:
-    """Return (log id, index) of the last entry issued by `now`, or an empty tuple.
+    """Return (log id, index) of the last public log entry issued by `now`, or an empty tuple.
 
-    Jobs that only a published step can make due use this as their `turns_on` value.
+    Scheduled jobs use it to detect that something new was published.
     """
     return tuple(db.session.execute(*_disclosed(now)).first() or ())
 
@@ -403,7 +414,9 @@ class Quoted(NamedTuple):
 
 
 def quoting(place_id: int, kinds: Sequence[str], words: str) -> list[Quoted]:
-    """Return the unredacted parts that equal `words` in an area's log entries of these kinds, oldest first."""
+    """Return the log code, entry index, part name and time of each unredacted content part that equals `words`,
+    among an area's log entries of these kinds, oldest first.
+    """
     query = (
         select(Log.code, LogEntry.index, ContentPart.name, LogEntry.issued_at)
         .join(LogEntry, LogEntry.log_id == Log.id)

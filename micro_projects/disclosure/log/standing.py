@@ -80,7 +80,10 @@ def calendar_made(top: Place, now: datetime) -> None:
 
 
 def roll_drawn_up(place: Place, added: int, now: datetime) -> None:
-    """Publish a roll's size after it was created or added to. Names are never published."""
+    """Publish to the public log the size of a community's resident roll after `added` people were entered.
+
+    Names are never published.
+    """
     if not has_log():
         return
     size = people.roll_size(place.id)
@@ -95,17 +98,19 @@ def roll_drawn_up(place: Place, added: int, now: datetime) -> None:
 
 
 def role_given(holding: RoleHolding, now: datetime) -> None:
-    """Publish that a person was given a role, unless the role is in `UNNAMED`."""
+    """Publish to the public log that a person was given a role, except for resident supervisors and contractors."""
     _role("people.role_given", GIVEN, holding, now)
 
 
 def role_ended(holding: RoleHolding, now: datetime) -> None:
-    """Publish the date a person's role ends, unless the role is in `UNNAMED`."""
+    """Publish to the public log the date a person's role ends, except for resident supervisors and contractors."""
     _role("people.role_ended", ENDED, holding, now)
 
 
 def _role(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
-    """Publish the start or end of a role as an entry of `kind`, unless the role is in `UNNAMED`."""
+    """Publish the start or end of a role as a public log entry of `kind`, except for resident supervisors and
+    contractors.
+    """
     if holding.role in UNNAMED or not has_log():
         return
     place = db.session.get_one(Place, holding.place_id)
@@ -148,7 +153,9 @@ def password_reset(person_id: int, place: Place, now: datetime) -> None:
 
 
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """Publish the role holders of the community and its parent areas when a cycle opens, alongside C1."""
+    """Publish the role holders of the community and its parent areas to the public log when a budgeting cycle
+    opens.
+    """
     place = db.session.get_one(Place, cycle.place_id)
     _holders(place, people.list_ancestor_paths(place.path), now)
 
@@ -196,7 +203,7 @@ def cycle_postponed(cycle: Cycle, days: int, now: datetime) -> None:
 
 
 def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """Publish the end of a cycle (C3)."""
+    """Publish to the public log that a budgeting cycle has ended (C3), and whether leftover funds carry over."""
     disclose_about(
         cycle,
         "cycle.ended",

@@ -52,7 +52,9 @@ class Change(NamedTuple):
 
 
 def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str = "") -> list[Change]:
-    """Return the differences between two entries' parts: the message, then each fact. Redacted parts are skipped."""
+    """Return labelled word-level differences between the content of a log entry and its correction: the summary
+    text, then each fact. Redacted content is skipped.
+    """
     made = []
     before, after = _text(old), _text(new)
     if before is not None and after is not None and before != after:
@@ -69,13 +71,15 @@ def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str 
 
 
 def _text(parts: dict[str, ContentPart]) -> str | None:
-    """Return the summary text from an entry's parts, or None if it is redacted."""
+    """Return a log entry's summary text from its content parts, or None if it is redacted."""
     part = parts.get("text")
     return part.body.decode() if part is not None and part.body is not None else None
 
 
 def _lines(facts: dict[str, Any] | None, kind: str) -> dict[str, str]:
-    """Return each formatted fact keyed by its label path, such as `FT-LH-2026-001 坡道 › 估价`."""
+    """Flatten a log entry's facts into display strings keyed by label path, such as `FT-LH-2026-001 坡道 › 估价`,
+    for comparing versions. The notice period and cycle rules are left out.
+    """
     made: dict[str, str] = {}
     if facts:
         _gather(facts_view.block(facts, without=facts_view.PERIOD | {"pack"}, at=Where(kind)), "", made)

@@ -53,7 +53,10 @@ def _asked() -> str:
 
 
 def _shown(codes: Sequence[tuple[str, int | None]], asked: str) -> paging.Page[tuple[str, int | None]]:
-    """Return one page of the codes that start with `asked`. Offsets are stable because the population is fixed."""
+    """Return the requested page of a random draw's (entrant code, rank) pairs whose code starts with `asked`.
+
+    Offsets are stable because the entrants are fixed.
+    """
     begin, fitting = paging.after_id(), [one for one in codes if one[0].lower().startswith(asked)]
     return paging.page(fitting[begin : begin + SHOWN + 1], lambda _: begin + SHOWN, SHOWN)
 

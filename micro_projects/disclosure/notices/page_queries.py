@@ -60,7 +60,9 @@ class Posted(NamedTuple):
     """Whether an outage overlapped the notice's period."""
 
     def sheets(self, disclosed: Mapping[str, ContentPart]) -> dict[str, int]:
-        """Return each PDF's size in bytes by format; sizes are 0 while any part in `disclosed` is redacted."""
+        """Return the size in bytes of each printable PDF of the notice, by paper format; sizes are 0 while any of
+        the notice's content parts in `disclosed` is redacted.
+        """
         whole = all(part.body is not None for part in disclosed.values())
         pairs = (one.split(":") for one in (self.made or "").split(",") if one)
         return {form: int(size) if whole else 0 for form, size in pairs}
@@ -149,7 +151,9 @@ def reports(notice_id: int) -> Sequence[Report]:
 
 @built_once
 def _reports(notice_id: int) -> Executable:
-    """Build the query for a notice's posting reports with their photos, reporters and damage reports."""
+    """Build the query for where a notice was posted on boards, oldest first: posting report, photo, reporter's
+    name, confirmed damage report and number of unchecked damage reports.
+    """
     query = (
         select(PostingReport, File, Person.public_name, SheetDown, down_queries.unlooked())
         .join(Person, Person.id == PostingReport.by_id)
@@ -177,7 +181,9 @@ def siblings(notice: Notice) -> Sequence[Sibling]:
 
 @built_once
 def _siblings(owner_code: str, kind: str) -> Executable:
-    """Build the query for an owner's notices of `kind`, in sequence order."""
+    """Build the query for the notices of `kind` filed under a cycle or project code, in sequence order: code,
+    number, posting time, log index and the log index it corrects.
+    """
     return (
         select(Notice.code, Notice.number, Notice.posted_at, Notice.log_index, LogEntry.supersedes)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
@@ -207,7 +213,11 @@ def listed(path: str, now: datetime, after: tuple[int, int] | None, limit: int) 
 
 @built_once
 def _listed(path: str, now: datetime, last_rank: int, last_id: int, limit: int) -> Executable:
-    """Build the query for a page of an area's notices after the cursor (`last_rank`, `last_id`)."""
+    """Build the query for a page of an area's notices, running ones first and then newest first, after the cursor
+    (`last_rank`, `last_id`).
+
+    Rows are (notice, log entry, rank, open objection count); the rank is 0 while running, otherwise 1.
+    """
     rank = case((Notice.ends_at > now, 0), else_=1)
     open_ones = (
         select(func.count())
@@ -292,6 +302,7 @@ def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
     wanted: list[tuple[int, int]] = []
 
     def ask(level: int, index: int) -> bytes:
+        """Record that this Merkle node is needed and return a dummy hash, for the dry run."""
         wanted.append((level, index))
         return bytes(merkle.HASH_BYTES)
 

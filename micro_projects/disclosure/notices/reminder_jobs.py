@@ -38,7 +38,9 @@ def ending(now: datetime) -> Iterator[Due]:
 
 
 def remind_of_end(due: Due, now: datetime) -> None:
-    """Remind interested people, objectors and, for D notices, the council that a notice is about to end."""
+    """Remind interested people, objectors and, for decision-stage notices (D1–D3), the council that a notice is
+    about to end.
+    """
     reminder_notifications.ending(_notice(due), now)
 
 

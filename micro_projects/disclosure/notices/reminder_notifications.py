@@ -25,7 +25,9 @@ NOBODY = N_("异议%(code)s还没有人可以办理，%(due)s再指定一次；�
 
 
 def ending(notice: Notice, now: datetime) -> None:
-    """Remind interested people, objectors and, for D notices, the council that a notice ends tomorrow."""
+    """Remind interested people, objectors and, for decision-stage notices (D1–D3), the council that a notice ends
+    soon.
+    """
     people = notifications.interested(notice)
     if notice.kind.startswith("D") and disclosure_hooks.list_council_members.is_implemented():
         people |= set(disclosure_hooks.list_council_members(notice.place_id))

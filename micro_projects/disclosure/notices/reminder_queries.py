@@ -23,12 +23,12 @@ LONGEST_HOLIDAY = timedelta(days=20)
 
 
 def ending(now: datetime) -> Sequence[Notice]:
-    """Return the notices that end within `BEFORE` of now, that is, today or tomorrow."""
+    """Return the public notices that end within 39 hours of `now`, for a reminder at 09:00 the day before."""
     return db.session.scalars(select_ending(now)).all()
 
 
 def select_ending(now: Moment) -> Select[Notice]:
-    """Return a query for the notices that end within `BEFORE` of `now`."""
+    """Return a query for the public notices that end within 39 hours of `now`, earliest first."""
     query = select(Notice).where(Notice.ends_at > now, Notice.ends_at <= now + BEFORE)
     return query.order_by(Notice.ends_at, Notice.id)
 

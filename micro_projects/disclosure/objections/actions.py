@@ -177,7 +177,9 @@ def _require_period(notice: Notice, now: datetime) -> None:
 
 
 def _owed(notice: Notice, received: datetime, now: datetime) -> bool:
-    """Return whether a letter arrived after the notice's end while an extension of that end is still pending."""
+    """Return whether an objection letter was received after the notice's end while an extension of that end is
+    still pending.
+    """
     return notice.ends_at is not None and notice.ends_at <= received and gains_days(notice, now)
 
 

@@ -40,7 +40,9 @@ def subjects(objections: Sequence[Objection]) -> Sequence[SubjectRow]:
 
 @built_once
 def _select_subjects(notice_id: int, named: Sequence[int | None], *, whole: bool) -> Select[SubjectRow]:
-    """Build the query for a notice's subjects in `named`, or all of them if `whole`."""
+    """Build the query for the subjects (proposals, projects) listed in a notice whose ids are in `named`, or all of
+    them if `whole`.
+    """
     return (
         select(SubjectRow).where(SubjectRow.id.in_(_borne(notice_id, named, whole))).order_by(SubjectRow.id)
     )
@@ -57,7 +59,9 @@ def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int
 def _select_took_part(
     notice_id: int, ids: Sequence[int], named: Sequence[int | None], people: Sequence[int], *, whole: bool
 ) -> CompoundSelect[int | None]:
-    """Build the query for those of `people` who acted on the subjects or decided the objections `ids`."""
+    """Build the query for those of `people` who cannot impartially handle the objections `ids`: they decided one
+    before, or acted on the notice's subjects in `named` (any of its subjects if `whole`).
+    """
     acted = (
         select(JournalEntry.person_id)
         .join(
@@ -133,8 +137,8 @@ def _acted_on(person_id: int) -> Select[int, int]:
 def overtaken(notice: Notice, at: datetime) -> bool:
     """Return whether, by `at`, upholding an objection to the notice could no longer change anything.
 
-    That is so once an `AT_ONCE` notice is released, once a D3's round is voided, and for a D1 with no eligible
-    proposals.
+    That is so once a variation, suspension or emergency notice (E6–E8) has taken effect, once the round behind a
+    result notice (D3) is voided, and for a proposal notice (D1) with no eligible proposals.
     """
     of_notice = NoticeSubject.notice_id == notice.id
     if notice.kind == "D1":
@@ -152,7 +156,9 @@ def overtaken(notice: Notice, at: datetime) -> bool:
 
 
 def let_go() -> ColumnElement[datetime | None]:
-    """Return a SQL expression for when a `NoticeSubject` was released, by its `Notice` or by a replacement."""
+    """Return a SQL expression for when a notice, or a later one replacing it, released its hold on a subject
+    (`NoticeSubject`); NULL if neither has.
+    """
     later, of = get_alias(Notice, "later"), get_alias(NoticeSubject, "of_later")
     instead = (
         select(func.min(of.released_at))

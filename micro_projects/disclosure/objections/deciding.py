@@ -237,7 +237,8 @@ def holds(by: Actor, objection: Objection, notice: Notice) -> bool:
 
 
 def _require_holds(by: Actor, chosen: Sequence[Objection], notice: Notice, act: str) -> Abouts:
-    """Return the objections' subjects and interested people, after checking that `by` may apply `act` to each.
+    """Check that `by` may apply the transition `act` to each objection; return each subject's row and interested
+    people, by subject id.
 
     Raises `Refused` if they are not the handler, the state is wrong or they have a conflict of interest.
     """
@@ -249,7 +250,10 @@ def _require_holds(by: Actor, chosen: Sequence[Objection], notice: Notice, act: 
 
 
 def has_part(by: Actor, chosen: Sequence[Objection], about: Abouts) -> bool:
-    """Return whether the actor filed one of the objections, or has an interest in or acted on its subject."""
+    """Return whether the actor has a conflict of interest in any of these objections: they filed it, their
+    household has an interest in its subject, or (unless a panel decides) they acted on the subject or decided it
+    before.
+    """
     home = with_households([by.id])
     interested = any(by.id == one.person_id or home & about[one.subject_id].with_part for one in chosen)
     # having acted on the subject does not bar a panel member
@@ -264,7 +268,7 @@ def _require_sound(notice: Notice, outcome: str, answer: str) -> None:
 
 
 def _joined(cast: list[ObjectionVote], agreed: str) -> str:
-    """Join the replies of the panel members who voted for the `agreed` outcome."""
+    """Join the written replies of the objection panel members who voted for the `agreed` outcome."""
     return "\n\n".join(seat.answer or "" for seat in cast if seat.outcome == agreed)
 
 

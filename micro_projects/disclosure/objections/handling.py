@@ -44,7 +44,9 @@ def pack_of(notice: Notice) -> Pack:
 
 
 def barred(objection: Objection, people: Sequence[int]) -> set[int]:
-    """Return the ids barred from deciding an objection: interested people, and those of `people` who took part."""
+    """Return the ids of people who may not decide an objection: the objector, interested households, and those of
+    `people` who acted on its subject or decided it before.
+    """
     return interested(objection) | queries.took_part(objection, people)
 
 

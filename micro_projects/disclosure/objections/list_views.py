@@ -93,6 +93,9 @@ def _do(
         return redirect(url_for("notices.objection", code=code), 303)
 
     def together(at: datetime) -> None:
+        """Pass the handler's undecided objections that were ticked in the form to `do`, inside the write
+        transaction.
+        """
         case = queries.find(code)
         do([b.objection for b in queries.beside(case.objection) if b.objection.code in ticked], at)
 

@@ -26,7 +26,7 @@ class Objection(HasState, Base):
 
     @classmethod
     def holds(cls, subject_id: object) -> ColumnElement[bool]:
-        """Return the SQL condition that an open objection holds (暂缓) this subject.
+        """Return the SQL condition that an objection is open and so holds back (暂缓) this subject's next step.
 
         The triggers use the same rule.
         """

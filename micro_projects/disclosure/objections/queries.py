@@ -81,6 +81,7 @@ def holders(path: str, now: datetime) -> tuple[list[int], list[int]]:
     busy = {row[0]: row[1] for row in db.session.execute(*_select_holders(list(ids)))}
 
     def of(role: str) -> list[int]:
+        """Return the ids of the officers with this role, those with the fewest undecided objections first."""
         return sorted({h.person_id for h in officers if h.role == role}, key=lambda p: (busy.get(p, 0), p))
 
     return of("officer"), of("district")
@@ -264,10 +265,11 @@ def _of_notice(notice_id: int) -> Executable:
 
 
 def moved_on(notice_id: int, subject_id: int | None) -> bool:
-    """Return whether the subject (every subject, if None) has changed state since the notice released it.
+    """Return whether the subject (every subject, if None) has changed state since the notice released it, making a
+    late objection pointless.
 
-    Steps triggered by the release itself do not count, except for `AT_ONCE` kinds. A D3 result has moved on once
-    its cycle has ended.
+    Steps triggered by the release itself do not count, except for irreversible notices (E6–E8). A vote result (D3)
+    has moved on once its cycle has ended.
     """
     let_go = bearing.let_go()
     moved = exists().where(
@@ -324,7 +326,10 @@ def on_desk(person_id: int, actor: Actor | None = None) -> Sequence[Mine]:
 
 @built_once
 def _on_desk(person_id: int) -> Executable:
-    """Build the query for (objection, part, area path) of the objections on a person's task list."""
+    """Build the query for the objections on a person's task list, as (objection, role, area path).
+
+    The role is `handler`, `panel` or `objector`.
+    """
     voter = aliased(ObjectionVote)
     asked = and_(
         voter.lot_id == Objection.panel_lot_id, voter.person_id == person_id, voter.voted_at.is_(None)
@@ -364,7 +369,9 @@ def with_phone_and_name(phone: str, name: str) -> int | None:
 
 
 def fresh(members: Sequence[int], barred: AbstractSet[int], used: AbstractSet[int], size: int) -> list[int]:
-    """Return the candidates for a panel: members not `barred`, also excluding those `used` if `size` remain."""
+    """Return the council members to draw an objection panel from: those not `barred`, also leaving out earlier
+    panellists (`used`) if at least `size` remain.
+    """
     able = [m for m in members if m not in barred]
     unused = [m for m in able if m not in used]
     return unused if len(unused) >= size else able

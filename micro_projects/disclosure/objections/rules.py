@@ -220,7 +220,9 @@ def running(posted_at: datetime, ends_at: datetime | None, at: datetime) -> bool
 
 
 def in_box_at(on: date, now: datetime, zone: ZoneInfo) -> datetime:
-    """Return when a letter put in the box on day `on` counts as received: the day's last second, or now if earlier."""
+    """Return when an objection letter put in the letter box on day `on` counts as received: the day's last second,
+    or now if earlier.
+    """
     end = midnight(on, zone, 1) - timedelta(seconds=1)
     return min(end, now)
 
@@ -247,10 +249,11 @@ def may_uphold_as(kind: str, outcome: str) -> bool:
 def chosen_handler(
     level: int, officers: Sequence[int], districts: Sequence[int], barred: AbstractSet[int]
 ) -> tuple[str, int] | None:
-    """Return the first (authority, person id) not barred at this level, or None if a panel must be drawn.
+    """Choose who decides an objection at appeal `level`: return the first (authority, person id) not `barred`, or
+    None if a panel must be drawn.
 
-    `officers` and `districts` are sorted least busy first. Level 1 falls back to the district; level 2 uses only
-    the district.
+    `officers` (sub-district) and `districts` are sorted least busy first. Level 0 uses only the former, level 1
+    both, and level 2 only the latter.
     """
     offices = {
         0: (("officer", officers),),

@@ -100,6 +100,10 @@ def enter_post(code: str) -> Any:
     person = known.entry.person_id if known else None
 
     def enter(at: datetime) -> Objection:
+        """Record and return the objection that a worker entered on someone's behalf.
+
+        Raises `Refused` if no objector is named.
+        """
         require(known or name, rules.FORM_INCOMPLETE)
         return objection_actions.enter_objection(
             get_actor(), one, said, name, phone, box_on, at, person_id=person
@@ -237,7 +241,10 @@ def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
 
 
 def _do(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
-    """Apply `step` to an objection in a write transaction, unless its level changed, and redirect to it."""
+    """Apply `step` to an objection in a write transaction and redirect to its page.
+
+    Raises `Refused` if it was appealed since the form was loaded.
+    """
     case = objection_queries.find(code)
     with begin_form_write() as at:
         require_unchanged(case.objection.level)
@@ -285,11 +292,16 @@ def _answer(
     step: Callable[[Actor, Objection, str, str, datetime], None],
     within: Callable[[], AbstractContextManager[datetime]],
 ) -> Any:
-    """Handle the decision form by passing its outcome and reply to `step` in the transaction `within`."""
+    """Handle an objection's decision form by passing its outcome and reply to `step` in the transaction `within`;
+    redirect to the objection or show the errors.
+    """
     case, form = objection_queries.find(code), Decide()
     form.outcome.choices = outcomes(case.notice.kind)
 
     def do(at: datetime) -> None:
+        """Apply the submitted outcome and reply to the objection, unless its appeal level changed since the page
+        was loaded.
+        """
         require_unchanged(case.objection.level)
         step(get_actor(), case.objection, form.outcome.data, form.answer.data, at)
 
@@ -311,6 +323,9 @@ def appeal(code: str) -> Any:
     case, form = objection_queries.find(code), Appeal()
 
     def do(at: datetime) -> None:
+        """File the submitted appeal against the objection's rejection, unless its level changed since the page was
+        loaded.
+        """
         require_unchanged(case.objection.level)
         objection_actions.appeal(get_actor(), case.objection, form.text.data, at)
 

@@ -68,7 +68,9 @@ def archive(
 
 
 def _append(spool: IO[bytes], name: str, data: Dataset) -> None:
-    """Append a cycle's rows of the table `name` to its spool file, prefixed with community and year."""
+    """Append one cycle's rows of the open data table `name` to a temporary CSV file, prefixed with community code,
+    name and year.
+    """
     whose = [data.where.place, data.where.name, str(data.where.year)]
     _write(spool, ([*whose, *tables.cells(TABLES[name], row)] for row in tables.rows(data, name)))
 

@@ -67,15 +67,17 @@ class _Where(NamedTuple):
     place: Place
 
     def __eq__(self, other: object) -> bool:
+        """Treat all wrappers as equal, so that the wrapped `Place` does not affect an `lru_cache` key."""
         return isinstance(other, _Where)
 
     def __hash__(self) -> int:
+        """Return a constant, so that the wrapped `Place` does not affect an `lru_cache` key."""
         return 0
 
 
 @lru_cache(maxsize=8)
 def _dataset(key: _Key, where: _Where) -> Dataset:
-    """Load and cache the dataset of the cycle that `key` identifies."""
+    """Load and cache the log entries from which the open data files of the cycle in `key` are generated."""
     with acquire_slot():
         return producing.dataset(where.place, key.state.year)
 

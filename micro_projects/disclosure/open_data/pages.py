@@ -68,6 +68,7 @@ def cycle(place: Place, year: int) -> dict[str, Any]:
     sizes = kept.sizes(place, year, state)
 
     def one(name: str) -> tuple[str, str, str]:
+        """Return (file name, formatted size, URL) for one of the cycle's open data files."""
         return name, _size(sizes[name]), _address(place, year, name)
 
     return {

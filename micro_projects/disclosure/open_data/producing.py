@@ -23,9 +23,10 @@ __all__ = ["MAKERS", "Make", "dataset", "files", "files_of_project", "make", "na
 def files(
     place: str, year: int, upto: Mapping[str, int] | None = None, also: queries.Also = ()
 ) -> dict[str, bytes]:
-    """Return all of a cycle's data files by name.
+    """Generate all open data files of a community's budgeting cycle; return their bytes by name.
 
-    `upto` limits the entries used to given log sizes, such as `{"QH": 234}`; `also` selects additional entries.
+    `upto` limits the entries used to given log sizes, such as `{"QH": 234}`; `also` holds SQL conditions selecting
+    additional entries.
     """
     return _all(dataset(places.community(place), year, upto, also=also))
 
@@ -33,9 +34,10 @@ def files(
 def files_of_project(
     code: str, upto: Mapping[str, int] | None = None, also: queries.Also = ()
 ) -> dict[str, bytes]:
-    """Return the cycle's data files by name, restricted to the project `code`.
+    """Generate the open data files of a project's cycle, restricted to the project `code`; return their bytes by
+    name.
 
-    See `files` for the other arguments.
+    `upto` limits the entries used to given log sizes; `also` holds SQL conditions selecting additional entries.
     """
     place, year = queries.cycle_of_project(code)
     return _all(dataset(place, year, upto, only=code, also=also))
@@ -66,7 +68,8 @@ SHARED = ("money.", "redaction")
 
 
 def _bears_on(told: Disclosure, code: str) -> bool:
-    """Return whether an entry belongs in the project's dataset.
+    """Return whether a log entry belongs in the open data of the project `code`: it is about that project, is not
+    about any proposal or project, or concerns money or a redaction.
 
     This must match its evidence bundle, from which the verifier regenerates the files and their timestamps.
     """
@@ -102,7 +105,7 @@ def of_district(place: Place) -> Dataset:
 
 
 def where(place: Place, year: int) -> Where:
-    """Return the `Where` for a cycle: its community, sub-district office, year and base URL."""
+    """Return the metadata that a cycle's open data files need: community, sub-district office, year and base URL."""
     office = queries.offices(place.path).get("subdistrict", place)
     base: str = current_app.extensions["settings"].base_url.rstrip("/")
     return Where(place.code, place.name, place.name_en, office.code, office.name, year, base)

@@ -129,7 +129,7 @@ def district_state() -> tuple[int | None, int | None]:
 
 
 def _entries() -> Select[*tuple[Any, ...]]:
-    """Return the base query for log entries with their log code and subject, in log order."""
+    """Return the base query for (log entry, log code, subject kind, subject code), in log order."""
     query: Select[*tuple[Any, ...]] = (
         select(LogEntry, Log.code, SubjectRow.kind, SubjectRow.code)
         .join(Log, Log.id == LogEntry.log_id)
@@ -140,7 +140,10 @@ def _entries() -> Select[*tuple[Any, ...]]:
 
 
 def _read(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] | None) -> list[Disclosure]:
-    """Run an entry query, load the parts and return the entries within the log sizes `upto`."""
+    """Run a query for log entries and return them with their text and facts loaded, as open data input.
+
+    `upto` maps log codes to sizes; if given, later entries and other logs are left out.
+    """
     rows = [
         row
         for row in db.session.execute(query)

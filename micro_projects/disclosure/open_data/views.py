@@ -54,7 +54,7 @@ def file(place: str, year: int, name: str) -> Any:
 @bp.get("/open-data/<place>/<int:year>/rounds/<name>")
 @allow("open_data.read")
 def round_file(place: str, year: int, name: str) -> Any:
-    """Serve a round's ballot or result file, once it is published with notice D3."""
+    """Serve a voting round's anonymous ballots or result file, once published with the result notice (D3)."""
     return _sent(place, year, f"rounds/{name}")
 
 

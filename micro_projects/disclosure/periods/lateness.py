@@ -20,7 +20,9 @@ DURING = N_("%(late)s（期限届满前后，系统从%(since)s起无法访问�
 
 
 def outage_before(now: datetime) -> Outage | None:
-    """Return the longest outage in the 24 hours before `now`, or None if none reached `COUNTS_ON_LAST_DAY`."""
+    """Return the system outage that took up most of the 24 hours before `now`, or None if none took 15 minutes of
+    them.
+    """
     since = now - timedelta(days=1)
     recent = db.session.scalars(*_select_outage_before(since))
     taken = {one: rules.taken(one.starts_at, one.ends_at or now, since, now) for one in recent}

@@ -45,7 +45,8 @@ def is_owed(since: datetime, days: int, now: datetime) -> bool:
 
 
 def later_appeal(since: datetime, until: datetime, now: datetime) -> datetime | None:
-    """Return the new end of an expired appeal period, allowing for outages and new holidays, or None.
+    """Return the new end of an expired appeal period, allowing for outages and new holidays, or None if it stays
+    expired.
 
     `until` must be the original end recomputed with the current calendar.
     """

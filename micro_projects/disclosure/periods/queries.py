@@ -52,7 +52,9 @@ def owed(notice_id: int | None = None) -> Sequence[Owed]:
 
 @built_once
 def _owed(notice_id: int | None, *, of_one: bool) -> Select[Notice, Outage]:
-    """Build the query for uncompensated (notice, outage) overlaps, limited to `notice_id` if `of_one`."""
+    """Build the query for (notice, outage) pairs where a system outage overlapped the notice period and has not yet
+    extended it, limited to `notice_id` if `of_one`.
+    """
     query = (
         select(Notice, Outage)
         .join(Outage, (Outage.starts_at < Notice.ends_at) & (Outage.ends_at > Notice.posted_at))
@@ -103,14 +105,19 @@ def unaccounted() -> ColumnElement[bool]:
 
 
 def seems_over_after(notice: Notice, outages: Iterable[Outage], now: datetime) -> bool:
-    """Return `seems_over` for a notice, using its preloaded `unaccounted` outages to avoid a query where possible."""
+    """Return whether a notice's end has passed but is about to be extended for a system outage.
+
+    `outages` are its preloaded outages not yet compensated, which avoid a query where possible.
+    """
     since, until = notice.posted_at, notice.ends_at
     lost = until and any(rules.counts(one.starts_at, one.ends_at or now, since, until) for one in outages)
     return bool(lost) and seems_over(notice, now)
 
 
 def select_counted_before() -> Select[Notice]:
-    """Return a query for pending notices that use an old calendar version and were unfinished when it changed."""
+    """Return a query for the still extendable notices whose period was computed with an older working-day calendar
+    and was unfinished when it changed.
+    """
     newest = select(CalendarVersion).order_by(CalendarVersion.id.desc()).limit(1)
     came = newest.with_only_columns(CalendarVersion.made_at).scalar_subquery()
     return select(Notice).where(
@@ -144,7 +151,9 @@ def runs_again(notice: Notice, now: datetime) -> bool:
 
 @built_once
 def _never_posted(notice_id: int, now: datetime) -> Select[Notice, datetime]:
-    """Build the `select_never_posted` query for one notice."""
+    """Build the query that returns (notice, unposted since) if this notice ended while on no notice board and has
+    not been extended for that.
+    """
     return select_never_posted(now).where(Notice.id == notice_id)
 
 

@@ -120,9 +120,12 @@ def no_sooner(gate: datetime, before: datetime | None) -> datetime:
 
 
 def _until(ends: datetime, calendar: Calendar) -> Lengthened:
-    """Return the period ending at `ends`, with its release times computed from the calendar."""
+    """Return a notice period ending at `ends`, with the times its hold is released with and without a letter box
+    check.
+    """
 
     def noon(n: int) -> datetime:
+        """Return noon on the `n`th working day after the notice period's last day."""
         return calendar_rules.add_working_days(_within(ends), n, calendar) - timedelta(hours=12)
 
     unconfirmed = noon(calendar_rules.UNCONFIRMED_AFTER)

@@ -60,14 +60,14 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
 
 
 def in_doubt(now: datetime) -> bool:
-    """Return whether pages have been served before, but not within `NOTICED_AFTER`."""
+    """Return whether the site may be down: the uptime probe has succeeded before, but not in the last five minutes."""
     return _gone(queries.heartbeat("pages"), now)
 
 
 def glance(by: Actor, served: bool, now: datetime) -> None:
-    """Record an occasional uptime probe made without the scheduler.
+    """Record an occasional uptime probe made without the scheduler; `served` is whether the home page loaded.
 
-    Unlike `beat`, a successful probe does not count the time since the last one as an outage.
+    A successful probe does not count the time since the last one as an outage.
     """
     permit(by, "uptime.beat", 0, "")
     if served and queries.current_outage() is None:
@@ -77,12 +77,12 @@ def glance(by: Actor, served: bool, now: datetime) -> None:
 
 
 def _gone(last: Heartbeat | None, now: datetime) -> bool:
-    """Return whether a heartbeat exists and is at least `NOTICED_AFTER` old."""
+    """Return whether an uptime heartbeat exists and is at least five minutes old, which counts as an outage."""
     return last is not None and now - last.seen_at >= NOTICED_AFTER
 
 
 def _seen(part: str, now: datetime) -> None:
-    """Create or advance the heartbeat of `clock` or `pages`."""
+    """Record an uptime heartbeat at `now` for `part`: `clock` (the scheduler) or `pages` (the web server)."""
     row = queries.heartbeat(part)
     if row is None:
         db.session.add(Heartbeat(part=part, since=now, seen_at=now))

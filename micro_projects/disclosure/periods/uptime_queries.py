@@ -20,7 +20,9 @@ MOST_OUTAGES, MOST_EXTENSIONS = 100, 50
 
 
 def heartbeat(part: str) -> Heartbeat | None:
-    """Return the heartbeat of `clock` or `pages`, or None if it was never seen."""
+    """Return the uptime heartbeat of `clock` (the scheduler) or `pages` (the web server), or None if it was never
+    seen.
+    """
     return db.session.get(Heartbeat, part)
 
 

@@ -43,7 +43,8 @@ def request(
     reference: str,
     now: datetime,
 ) -> Redaction:
-    """Request the redaction of an entry's parts or files (`rules.FILE`) and return the request.
+    """Request the redaction of a log entry's content parts or files (names starting with `file:`) and return the
+    request.
 
     Nothing is hidden or published yet. Raises `Refused` if the request is incomplete, a part is missing or cannot
     be redacted, or another request is pending.
@@ -88,7 +89,9 @@ def request(
 
 
 def named(row: Redaction, name: str) -> RedactionPart:
-    """Return a new `RedactionPart` row for the part `name`, with nothing sealed yet."""
+    """Return an unsaved row recording that a redaction covers its log entry's content part `name`; it holds no copy
+    of the content yet.
+    """
     return RedactionPart(
         redaction_id=row.id,
         name=name,

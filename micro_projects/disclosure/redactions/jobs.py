@@ -53,13 +53,17 @@ def lengthen(due: Due, now: datetime) -> None:
 
 
 def unlisted(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each redaction whose current state is not yet in `withheld.jsonl`."""
+    """Yield a scheduler job item for each redaction whose current state is not yet in `withheld.jsonl`, the record
+    that survives database restores.
+    """
     for row in keeping.unlisted(_home()):
         yield Due(f"{row.code}:{row.state}", row.state_since)
 
 
 def keep(due: Due, now: datetime) -> None:
-    """Append a redaction's current state to `withheld.jsonl`."""
+    """Append the current state of a job item's redaction to `withheld.jsonl`, the record that survives database
+    restores.
+    """
     keeping.keep(_home(), _row(due.key.rpartition(":")[0]))
 
 
@@ -88,7 +92,7 @@ def _row(code: str) -> Redaction:
 
 
 def _home() -> Path:
-    """Return the folder that holds `withheld.jsonl`."""
+    """Return the folder that holds `withheld.jsonl`, the record of redactions kept outside the database."""
     home: Path = current_app.extensions["settings"].common
     return home
 

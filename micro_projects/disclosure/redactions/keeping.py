@@ -31,7 +31,9 @@ Line = dict[str, Any]
 
 
 def lines(home: Path) -> list[Line]:
-    """Return the records in `withheld.jsonl`, oldest first, skipping any line truncated by a crash."""
+    """Return the redaction records in `withheld.jsonl`, oldest first, skipping any line truncated by a crash; empty
+    if there is no file.
+    """
     path = home / FILE
     if not path.is_file():
         return []
@@ -82,7 +84,9 @@ _INSTANTS = ("requested_at", "confirmed_at", "appeal_until", "due_at", "state_si
 
 
 def undone(home: Path) -> list[Line]:
-    """Return the records in `withheld.jsonl` that the database does not reflect because it is an older copy."""
+    """Return the redactions and reversals recorded in `withheld.jsonl` that the database lacks because an older
+    backup was restored.
+    """
     if not (listed := lines(home)):
         return []
     query = select(Redaction.code, Redaction.state).where(Redaction.state.in_(rules.SHOWN_STATES))
@@ -94,7 +98,8 @@ def undone(home: Path) -> list[Line]:
 
 
 def _still_saved(line: Line) -> bool:
-    """Return whether a recorded restoration should be replayed.
+    """Return whether the reversal of a redaction, recorded outside the database, should be replayed after restoring
+    a backup.
 
     It should not if the appeal is open again or was decided since, or if a later redaction of the entry was
     reapplied.
@@ -116,13 +121,13 @@ def was_destroyed(home: Path, row: Redaction) -> bool:
 
 
 def _listed(home: Path) -> set[tuple[str, datetime | None, str]]:
-    """Return (code, request time, state) for each record in `withheld.jsonl`."""
+    """Return (code, request time, state) for each redaction recorded in `withheld.jsonl`."""
     return {(line["code"], _at(line["requested_at"]), line["state"]) for line in lines(home)}
 
 
 def _entry(line: Line) -> LogEntry | None:
-    """Return the log entry that a record refers to, or None if the backup predates it (even if its index was
-    reused).
+    """Return the log entry that a redaction record in `withheld.jsonl` refers to, or None if the restored database
+    predates it (even if its index was reused).
     """
     if "issued_at" in line:
         same = LogEntry.issued_at == _at(line["issued_at"])

@@ -153,8 +153,8 @@ def _of_entry(log_id: int, index: int) -> Select[Redaction, str]:
 
 
 def withheld_in(place_id: int, kinds: Sequence[str], states: Sequence[str]) -> list[tuple[Any, str]]:
-    """Return (entry facts, part name) for each part that redactions in `states` cover in an area's entries of
-    `kinds`.
+    """Return (entry facts, name of the redacted content part) for the redactions in `states` of an area's log
+    entries of `kinds`.
 
     The facts are empty if they are redacted too.
     """

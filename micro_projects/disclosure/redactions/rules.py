@@ -129,5 +129,7 @@ def office(roles: Collection[str]) -> str:
 
 
 def other(asked: str, roles: Iterable[str]) -> bool:
-    """Return whether `roles` includes a redaction authority other than the requesting one, `asked`."""
+    """Return whether a person with `roles` belongs to the second authority (sub-district or district) needed to
+    confirm a redaction that the authority `asked` requested.
+    """
     return any(role in OFFICES and role != asked for role in roles)

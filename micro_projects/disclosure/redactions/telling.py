@@ -46,11 +46,12 @@ def _encoded(element: _Encoded, compiler: SQLCompiler, **more: Any) -> str:
 def redact_column(
     text: Any, subject_kind: Any, subject_id: Any, kind: str, part: str, *own: Any, at: Any = None
 ) -> ColumnElement[str]:
-    """Return a SQL expression for the column `text`, or `WITHHELD` if its published copies are redacted.
+    """Return a SQL expression for the column `text`, or a "redacted" placeholder if its copies in the subject's
+    public log entries are redacted.
 
-    `kind` and `part` are prefixes of the entry kind and part name. `own` adds conditions identifying the part if
-    the column may have changed since, and `at` is when it was published. Text without its own part follows the
-    `facts` or `text` part of that time.
+    `kind` and `part` are prefixes of the entry kind and content part name. `own` adds conditions identifying the
+    part if the column may have changed since, and `at` is when it was published. Text without its own part follows
+    the `facts` or `text` part of that time.
     """
     then = () if at is None else (LogEntry.issued_at == at,)
     return _told(text, _about(subject_kind, subject_id, kind, part), *own, *then)
@@ -92,14 +93,18 @@ def through(column: Any, key: Any) -> ScalarSelect[Any]:
 
 
 def _about(subject_kind: Any, subject_id: Any, kind: str, part: str) -> Exists:
-    """Return an EXISTS clause for the parts of a subject's entries; `kind` and `part` are prefixes."""
+    """Return an EXISTS clause for the content parts of a subject's log entries whose entry kind starts with `kind`
+    and whose name starts with `part`.
+    """
     about = _fixed(subject_kind) if isinstance(subject_kind, str) else subject_kind
     of_it = (LogEntry.subject_kind == about, LogEntry.subject_id == subject_id)
     return _parts(part, *of_it, LogEntry.kind.startswith(_fixed(kind)))
 
 
 def _parts(name: str, *entries: Any) -> Exists:
-    """Return an EXISTS clause for parts whose name starts with `name`, in entries matching the conditions."""
+    """Return an EXISTS clause for content parts whose name starts with `name`, in log entries matching the SQL
+    conditions `entries`.
+    """
     return (
         exists()
         .where(*entries, ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
@@ -109,8 +114,10 @@ def _parts(name: str, *entries: Any) -> Exists:
 
 
 def _told(text: Any, those: Exists, *own: Any) -> ColumnElement[str]:
-    """Return SQL that gives `WITHHELD` if one of `those` parts is redacted and none still equals `text`, else
-    `text`.
+    """Return SQL for the column `text`, or a "redacted" placeholder if one of the log content parts in `those` is
+    redacted and none still equals `text`.
+
+    `own` adds conditions on the redacted part.
     """
     gone = and_(
         text != _fixed(""),

@@ -229,6 +229,7 @@ def decide_redaction(code: str) -> Any:
     form = DecideRedaction()
 
     def do(at: datetime) -> None:
+        """Decide the redaction's open appeals, unless another was filed since the page was loaded."""
         row = _one(code)
         if waiting := queries.open_appeals(row.id):
             require_unchanged(max(one.id for one in waiting))

@@ -22,7 +22,9 @@ AT_ONCE = 50
 
 
 def missing() -> Iterator[Finding]:
-    """Yield a finding for each notice signed more than `SOON` ago that lacks a PDF."""
+    """Yield an integrity finding for each notice signed more than ten minutes ago that lacks one of its printable
+    PDFs.
+    """
     signed = exists().where(
         LogCheckpoint.log_id == Notice.log_id,
         LogCheckpoint.size > Notice.log_index,

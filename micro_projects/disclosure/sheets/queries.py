@@ -34,7 +34,7 @@ NEVER_SIGNED = Signed(0, merkle.EMPTY_ROOT, b"")
 
 
 def newest() -> tuple[int, int]:
-    """Return the ids of the newest notice and the newest extension, with 0 for none."""
+    """Return the ids of the newest notice and the newest notice period extension, with 0 for none."""
     longer = select(func.max(NoticeExtension.id)).scalar_subquery()
     row = db.session.execute(select(func.max(Notice.id), longer)).one()
     return row[0] or 0, row[1] or 0
@@ -47,10 +47,10 @@ def edition(notice_id: int) -> int:
 
 
 def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, str, bool]]:
-    """Return (id, code, ready) for the notices with ids above `after` that lack a PDF, oldest first.
+    """Return (id, code, ready) for the notices with ids above `after` that lack a printable PDF, oldest first.
 
-    With `now`, running notices whose PDFs predate an extension are included. `ready` requires a checkpoint
-    (`newest_head`) and, for a new edition, no redacted part.
+    With `now`, running notices whose PDFs predate an extension are included. `ready` means that the notice is
+    signed (or its log has ended) and, for a reprint, that nothing in it is redacted.
     """
     longer = (
         select(func.count())
@@ -105,7 +105,11 @@ def first_head(log_id: int, index: int) -> Signed:
 
 
 def _head(log_id: int, index: int, *, newest: bool) -> Signed:
-    """Return the newest or first checkpoint covering `index`. Raises `Refused` while the entry awaits signing."""
+    """Return the size, root and signing key of the newest or first log checkpoint covering entry `index`.
+
+    Raises `Refused` while the entry awaits signing. If the log ended without covering it, return its last
+    checkpoint or `NEVER_SIGNED`.
+    """
     query = (
         select(LogCheckpoint.size, LogCheckpoint.root, LogKey.public)
         .join(

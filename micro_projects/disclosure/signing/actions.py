@@ -201,7 +201,7 @@ def store_head(
 
 
 def raise_alarm(by: Actor, log_id: int, what: str, now: datetime) -> None:
-    """Record that the signer refuses to sign a log for a reason in `models.ALARMS`, ending any earlier alarm."""
+    """Record that the signer refuses to sign a public log for the reason code `what`, ending any earlier alarm."""
     _permit_signer(by)
     end_alarms(by, log_id, now)
     db.session.add(LogAlarm(log_id=log_id, at=now, what=what))

@@ -101,7 +101,9 @@ def signer() -> Iterator[Finding]:
 
 
 def _memory(head: log_queries.Head, folder: Path) -> Iterator[Finding]:
-    """Yield findings if the key directory is exposed, lacks an active key or disagrees with the database."""
+    """Yield integrity findings if the log signer's key directory is readable by others, lacks an active key, or has
+    saved checkpoints that disagree with the database.
+    """
     if line := log_keys.exposed(folder):
         yield Finding(SIGNED, line)
     codes = {log.code for log in _logs()}

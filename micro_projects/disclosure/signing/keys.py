@@ -38,7 +38,9 @@ def check(folder: Path) -> None:
 
 
 def exposed(folder: Path) -> str:
-    """Return the error message from `check` for the key directory, or an empty string if it is secure."""
+    """Return a message naming the signing key file or directory with a wrong owner or permissions, or an empty
+    string if all are secure.
+    """
     try:
         check(folder)
     except Exposed as refusal:

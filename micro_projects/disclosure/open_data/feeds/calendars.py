@@ -46,7 +46,7 @@ def is_called(data: Dataset, code: str) -> bool:
 
 
 def _called(data: Dataset) -> dict[str, Disclosure]:
-    """Return the latest announcement of each session and forum, by code."""
+    """Return the latest log entry announcing each council session and forum, by meeting code."""
     calls = data.of("session.called", "forum.called")
     return {told.about: told for told in calls if "starts_at" in told.facts}
 

@@ -20,7 +20,10 @@ PAGES = ("proposal", "project", "session", "round")
 
 
 def parts() -> dict[str, int]:
-    """Return the number of sitemap parts for each kind of page, with one query per kind."""
+    """Return the number of sitemap files for each kind of page (`subjects`, `notices`, `disclosures-<log>`).
+
+    Each file covers a fixed range of ids.
+    """
     notices = db.session.scalar(select(func.max(Notice.id))) or 0
     subjects = db.session.scalar(select(func.max(SubjectRow.id))) or 0
     found = {"subjects": subjects // PART + 1, "notices": notices // PART + 1}
@@ -39,7 +42,10 @@ def filled() -> list[str]:
 
 
 def _firsts(key: InstrumentedAttribute[int]) -> Select[int]:
-    """Return a recursive query for the first id in each non-empty part, skipping from part to part."""
+    """Return a recursive query for the lowest value of the id column `key` in each non-empty id range.
+
+    Each range is one sitemap file.
+    """
     found = select(func.min(key).label("first")).cte(recursive=True)
     beyond = select(func.min(key)).where(key >= (found.c.first // PART + 1) * PART)
     found = found.union_all(select(beyond.scalar_subquery()).where(found.c.first.is_not(None)))

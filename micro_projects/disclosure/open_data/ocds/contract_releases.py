@@ -17,7 +17,7 @@ Maker = Callable[[Where, ProjectHistory, Disclosure], Json | None]
 
 
 def _contract(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS release for a contract's signing, or None if `told` signed none."""
+    """Return the OCDS release for a contract's signing, or None if the log entry `told` signed none."""
     signed = life.contract
     if signed is None or signed.seen is not told:
         return None
@@ -60,7 +60,9 @@ def _reference(life: ProjectHistory, contract: Contract) -> Json:
 
 
 def _transaction(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the release for a payment, reversal or reclaim, or None if the entry made no contract transaction."""
+    """Return the OCDS release for a payment, reversal or reclaim, or None if the log entry `told` made no contract
+    transaction.
+    """
     made = life.transactions[-1] if life.transactions else None
     if made is None or made.seen is not told or made.contract is None:
         return None
@@ -95,7 +97,9 @@ def _progress(life: ProjectHistory, contract: Contract, implementation: Json) ->
 
 
 def amendment(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS release for a variation or resumption of the running contract, or None if `told` is neither."""
+    """Return the OCDS amendment release for a variation or resumption of the running contract, or None if the log
+    entry `told` is neither.
+    """
     contract = life.running
     change = contract.changes[-1] if contract and contract.changes else None
     if contract is None or change is None or change.seen is not told:
@@ -146,7 +150,9 @@ def _moved(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
 
 
 def ended(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS release for a contract's completion, replacement or termination; None if `told` ended none."""
+    """Return the OCDS release for a contract's completion, replacement or termination; None if the log entry `told`
+    ended none.
+    """
     one = next((c for c in life.contracts if c.ended is told), None)
     if one is None:
         return None

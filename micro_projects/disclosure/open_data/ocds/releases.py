@@ -24,7 +24,7 @@ def of_project(data: Dataset, code: str) -> list[Json]:
 
 
 def _made(data: Dataset, code: str) -> list[Json]:
-    """Replay a project's log entries and return the OCDS releases that they produce."""
+    """Replay a project's log entries and return the OCDS (open contracting) releases that they produce."""
     life, releases = data.born(code), []
     roles: dict[str, list[str]] = {}
     for told in data.lives[code].seen:
@@ -46,7 +46,7 @@ def _keep_roles(parties: list[Json], known: dict[str, list[str]]) -> None:
 
 
 def _head(where: Where, told: Disclosure) -> Json:
-    """Return the fields common to all OCDS releases, for the entry `told`."""
+    """Return the fields common to all OCDS releases (ids, date, buyer, parties) for the log entry `told`."""
     return {
         "ocid": parts.ocid(told.about),
         "id": parts.release_id(told),
@@ -60,7 +60,7 @@ def _head(where: Where, told: Disclosure) -> Json:
 
 
 def _also(where: Where, *firms: Json) -> list[Json]:
-    """Return a release's list of parties: the sub-district office followed by `firms`."""
+    """Return an OCDS release's list of parties: the sub-district office followed by `firms`."""
     return [parts.office_party(where), *firms]
 
 
@@ -145,12 +145,12 @@ def _quoting(quoted: Json) -> dict[str, str]:
 
 
 def _void(where: Where, life: ProjectHistory, told: Disclosure) -> Json:
-    """Return a release that cancels the tender. A new invitation reactivates it."""
+    """Return the OCDS release that cancels a project's tender. A new invitation to quote reactivates it."""
     return {"tag": ["tenderCancellation"], "tender": {"id": parts.tender_id(life), "status": "cancelled"}}
 
 
 def _varied(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the release for a variation, or None.
+    """Return the OCDS release for a project variation, or None if it changes nothing in OCDS.
 
     It amends a running contract. Without one, extra money amends the budget and a scope change cancels the tender.
     """
@@ -162,14 +162,14 @@ def _varied(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None
 
 
 def _both(one: Json | None, other: Json | None) -> Json | None:
-    """Combine two partial releases and their tags; either may be None."""
+    """Combine two partial OCDS releases and their tags. If one is None, return the other."""
     if one is None or other is None:
         return one or other
     return one | other | {"tag": one["tag"] + other["tag"]}
 
 
 def _award(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS release for a new or corrected award notice, or None if `told` made no award."""
+    """Return the OCDS release for a new or corrected award notice, or None if the log entry `told` made no award."""
     made = life.award
     if made is None or made.seen is not told:
         return None
@@ -202,7 +202,7 @@ def _released(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
 
 
 def _award_fell(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS release that cancels an award, or None if `told` cancelled none."""
+    """Return the OCDS release that cancels an award, or None if the log entry `told` cancelled none."""
     fallen = next((a for a in life.awards if a.cancelled is told), None)
     if fallen is None:
         return None
@@ -212,13 +212,17 @@ def _award_fell(where: Where, life: ProjectHistory, told: Disclosure) -> Json | 
 
 
 def _terminated(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the release for a project's termination: it ends the running contract, or else the award and tender."""
+    """Return the OCDS release for a project's termination: it ends the running contract, or else cancels the award
+    and tender.
+    """
     ended = ocds_contract_releases.ended(where, life, told)
     return ended or _both(_award_fell(where, life, told), _void(where, life, told))
 
 
 def _struck(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the release for a reversed ledger entry: a budget update for a contribution, otherwise a transaction."""
+    """Return the OCDS release for a reversed ledger entry: a budget update for a contribution, otherwise a
+    transaction. None if neither applies.
+    """
     if any(posting["from"] == "committed" for posting in told.facts.get("postings", ())):
         return _planning(where, life, told)
     return ocds_contract_releases.MAKERS["money.reclaim"](where, life, told)

@@ -25,7 +25,7 @@ def harmless(cell: str) -> str:
 
 
 def restored(cell: str) -> str:
-    """Undo `harmless` by removing one leading apostrophe from a CSV cell."""
+    """Undo the spreadsheet formula escaping of a CSV cell by removing one leading apostrophe."""
     return cell.removeprefix(MARK)
 
 

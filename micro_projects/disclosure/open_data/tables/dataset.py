@@ -44,12 +44,18 @@ class Dataset:
 
     @property
     def undoes(self) -> bool:
-        """Return whether undone steps are honoured, as in all releases after the `undone_stands` reading."""
+        """Return whether the open data export takes account of steps that were later undone or postponed.
+
+        False only when a compatibility flag reproduces the files of an older release.
+        """
         return self.exact and not (self.only_counted or self.with_advances or self.undone_stands)
 
     @property
     def exact(self) -> bool:
-        """Return whether the log is read as in the releases after the `rough` reading."""
+        """Return whether the open data export takes account of moved due dates, supplements and redacted facts.
+
+        False only when a compatibility flag reproduces the files of an older release.
+        """
         return not (self.earlier or self.firms_mixed or self.rough)
 
     @cached_property
@@ -106,12 +112,16 @@ class Dataset:
 
     @cached_property
     def _money_left(self) -> frozenset[tuple[str, datetime]]:
-        """Return the (project code, time) of each `money.replace` entry."""
+        """Return the (project code, time) of each log entry recording the money left over when a contractor was
+        replaced.
+        """
         return frozenset((one.about, one.at) for one in self.of("money.replace"))
 
     @cached_property
     def _titles(self) -> dict[str, str]:
-        """Return proposal titles by code from entry summaries, for proposals whose text is not in D1 or D2."""
+        """Return proposal titles by code from log entry summaries, as a fallback for proposals whose text is in no
+        notice.
+        """
         return {d.about: d.named["title"] for d in reversed(self.told) if "title" in d.named}
 
     @cached_property
@@ -124,19 +134,19 @@ class Dataset:
         return found
 
     def of_notice(self, code: str, *kinds: str) -> list[Disclosure]:
-        """Return the entries of these kinds about the notice `code`, in log order."""
+        """Return the dataset's log entries of these kinds about the notice `code`, in log order."""
         return [told for told in self._by_notice.get(code, ()) if told.kind in kinds]
 
     @cached_property
     def _by_kind(self) -> dict[str, list[int]]:
-        """Return the entries' positions in `told`, grouped by kind."""
+        """Return an index of the dataset's log entries: their list positions, grouped by entry kind."""
         places: dict[str, list[int]] = {}
         for place, told in enumerate(self.told):
             places.setdefault(told.kind, []).append(place)
         return places
 
     def of(self, *kinds: str) -> list[Disclosure]:
-        """Return the entries of these kinds, in log order."""
+        """Return the dataset's log entries of these kinds, in log order."""
         places = sorted(place for kind in kinds for place in self._by_kind.get(kind, ()))
         return [self.told[place] for place in places]
 
@@ -146,5 +156,7 @@ class Dataset:
         return {}
 
     def is_mine(self, code: str) -> bool:
-        """Return whether `code` belongs in the files: always, unless the dataset is limited to another project."""
+        """Return whether records about the subject `code` belong in the open data files: always, unless the dataset
+        is limited to one project with another code.
+        """
         return not self.only or code == self.only

@@ -108,7 +108,10 @@ class ProjectHistory:
         )
 
     def take(self, told: Disclosure) -> None:
-        """Apply one log entry to the project's state. Entries of other kinds are only appended to `seen`."""
+        """Replay one public log entry onto the project's history, updating its stage, contracts and payments.
+
+        Every entry is also appended to `seen`.
+        """
         self.seen.append(told)
         if self.earlier and told.kind in READ_LATER:
             return
@@ -127,7 +130,7 @@ def _funded(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _moved(told: Disclosure, *, to: str) -> int:
-    """Return the total of an entry's postings into the account `to`, in fen."""
+    """Return the total of a log entry's ledger postings into the account `to`, in fen."""
     return sum(p["fen"] for p in told.facts.get("postings", ()) if p["to"] == to)
 
 
@@ -146,13 +149,17 @@ def _invited(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _opened(life: ProjectHistory, told: Disclosure) -> None:
-    """Record that the latest invitation's quotations were opened."""
+    """Record in a project's history that the log entry `told` opened the quotations of its latest invitation to
+    quote.
+    """
     if life.invitations:
         life.invitations[-1].opened = told
 
 
 def _awarded(life: ProjectHistory, told: Disclosure) -> None:
-    """Record an award from an E1 notice, or correct the current one."""
+    """Add the contract award announced in the log entry `told` to a project's history, or correct the current
+    award.
+    """
     if "fen" not in told.facts:
         return
     firm = dict(told.facts["contractor"])
@@ -166,7 +173,7 @@ def _awarded(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _award_fell(life: ProjectHistory, told: Disclosure) -> None:
-    """Mark the project's current award, if any, as cancelled by `told`."""
+    """Mark the current contract award in a project's history, if any, as cancelled by the log entry `told`."""
     if life.award is not None:
         life.award.cancelled = told
 
@@ -193,7 +200,9 @@ def _replaced(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _ended(life: ProjectHistory, told: Disclosure) -> None:
-    """Mark the running contract as ended by `told`, dropping its unfinished milestones if it ended early."""
+    """Mark the running contract in a project's history as ended by the log entry `told`, dropping its unfinished
+    milestones if it ended early.
+    """
     if (contract := life.running) is not None:
         contract.ended = told
         known = all(one.facts for one in life.seen if one.kind == "project.milestone")
@@ -208,7 +217,7 @@ def _mending(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _named(life: ProjectHistory, told: Disclosure) -> Contract | None:
-    """Return the contract whose number the entry states, or None."""
+    """Return the project's contract whose number the log entry `told` states, or None."""
     return next((one for one in life.contracts if one.number == told.facts["contract"]), None)
 
 
@@ -237,7 +246,7 @@ def _transact(
 
 
 def _reversed(life: ProjectHistory, told: Disclosure) -> None:
-    """Mark the payment that `told` names as reversed and record the refund."""
+    """Mark the payment that the log entry `told` names as reversed in a project's history, and record the refund."""
     number = told.facts.get("number")
     for payment in life.payments:
         if payment.seen.facts.get("number") == number and payment.reversed is None:
@@ -259,25 +268,29 @@ def _verified(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _sent_back(life: ProjectHistory, told: Disclosure) -> None:
-    """Count one more rejection of the milestone that `told` names."""
+    """Count one more rejection, in a project's history, of the contract milestone that the log entry `told` names."""
     if (milestone := _milestone(life, told.facts.get("milestone"))) is not None:
         milestone.returned += 1
 
 
 def _variation(life: ProjectHistory, told: Disclosure) -> Variation | None:
-    """Return the variation whose number the entry states, or None."""
+    """Return the project's contract variation whose number the log entry `told` states, or None."""
     number = told.facts.get("number")
     return next((v for v in life.variations if v.number == number), None)
 
 
 def _vary(life: ProjectHistory, told: Disclosure) -> None:
-    """Record a newly proposed variation."""
+    """Add the contract variation proposed in the log entry `told` to a project's history, unless it is already
+    there.
+    """
     if "number" in told.facts and _variation(life, told) is None:
         life.variations.append(Variation(told.facts["number"], told))
 
 
 def _vary_noticed(life: ProjectHistory, told: Disclosure) -> None:
-    """Mark a variation as published for objections (E6)."""
+    """Mark the contract variation that the log entry `told` names as being on public notice, in a project's
+    history.
+    """
     if (variation := _variation(life, told)) is not None:
         variation.state = "noticed"
 
@@ -302,7 +315,9 @@ def _varied(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _to_do(life: ProjectHistory, contract: Contract) -> list[Milestone]:
-    """Return a contract's unverified milestones; empty under the legacy readings that ignored them."""
+    """Return a contract's unverified milestones; empty when reproducing the open data of older releases, which
+    ignored them.
+    """
     return [one for one in contract.milestones if one.verified is None and life.exact]
 
 
@@ -366,7 +381,9 @@ def _reclaimed(life: ProjectHistory, told: Disclosure) -> None:
 
 
 def _struck(life: ProjectHistory, told: Disclosure) -> None:
-    """Undo the contributions and transactions recorded for the ledger entries that `told` reverses."""
+    """Undo the contributions and transactions in a project's history whose ledger postings the log entry `told`
+    reverses.
+    """
     numbers = told.facts.get("struck", ())
     for made in life.seen:
         if not any(p["number"] in numbers for p in made.facts.get("postings", ())):

@@ -31,7 +31,9 @@ READ_LATER = ("project.rectified", "project.account_drafted")
 
 
 def voids_acceptance(told: Disclosure) -> bool:
-    """Return whether the entry records that an objection to E3 voided the project's acceptance."""
+    """Return whether a log entry records that an upheld objection voided a project's acceptance, sending it back to
+    inspection or rectification.
+    """
     return told.kind == "project.moved" and told.facts.get("became") in ("acceptance", "rectifying")
 
 

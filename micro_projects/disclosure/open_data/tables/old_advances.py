@@ -17,9 +17,11 @@ Except in the oldest, a contract number follows.
 
 
 def owing(life: ProjectHistory, told: Disclosure, back: int) -> Contract | None:
-    """Return the contract that a reclaim of `back` fen belongs to, for old entries without that fact.
+    """Return the contract that a reclaimed advance of `back` fen belongs to, for an old log entry that does not
+    state it.
 
-    Use the one named in the summary, else the ended one whose debt is closest, else the latest.
+    Use the one named in the summary, else the ended one whose debt is closest, else the latest; None without a
+    contract.
     """
     ended = [one for one in life.contracts if one.ended is not None and not life.earlier]
     named = [one for one in ended if f"{REPLACED}（合同{one.seen.facts['number']}）" in told.text]

@@ -91,7 +91,8 @@ def _of_ending(data: Dataset, life: ProjectHistory) -> Row:
 
 
 def project_days_late(data: Dataset, life: ProjectHistory) -> int | None:
-    """Return the days from the contract's extended end to acceptance, or to the dataset's date; at least 0.
+    """Return how many days late a project is: from its contract's extended end to acceptance, or to the newest log
+    entry; at least 0.
 
     Return None if there is no contract, or it was terminated or its contractor replaced.
     """

@@ -13,7 +13,7 @@ Row = dict[str, Any]
 
 
 def proposals(data: Dataset) -> Iterator[Row]:
-    """Yield one table row per proposal published in D1 or later, sorted by code."""
+    """Yield one open data table row per proposal whose text was published in a notice, sorted by code."""
     rows: dict[str, Row] = {}
     for told in data.told:
         for code, learnt in _learnt(told) if data.earlier else _news(data, told, rows):
@@ -23,12 +23,14 @@ def proposals(data: Dataset) -> Iterator[Row]:
 
 
 def _news(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> list[tuple[str, Row]]:
-    """Return the (proposal code, row updates) pairs from one entry.
+    """Return the (proposal code, changed columns) pairs that a log entry contributes to the open data table of
+    proposals, given the `rows` so far.
 
     Minutes and corrections can be published late, so they do not update a proposal that has since moved on.
     """
 
     def within(said: Iterable[tuple[str, Row]], *stages: str) -> list[tuple[str, Row]]:
+        """Keep the (proposal code, changed columns) pairs whose proposal is new or currently in one of `stages`."""
         return [(code, row) for code, row in said if code not in rows or rows[code].get("stage") in stages]
 
     if told.kind == "session.minutes":
@@ -53,7 +55,9 @@ def _news(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> list[tupl
 
 
 def _learnt(told: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, row updates) from an entry, using the handler for its kind."""
+    """Yield the (proposal code, changed columns) pairs that a log entry contributes to the open data table of
+    proposals; nothing for irrelevant kinds.
+    """
     if told.kind in OF_EACH:
         yield from OF_EACH[told.kind](told)
     elif told.kind in OF_ONE and told.about_kind == "proposal":
@@ -73,7 +77,9 @@ def _text(told: Disclosure, row: Row) -> Row:
 
 
 def _screened(told: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, row updates) with the screening results in a D1 notice."""
+    """Yield (proposal code, open data columns) with the text and eligibility screening result of each proposal in a
+    proposal notice (D1).
+    """
     for row in told.facts.get("proposals", ()):
         outcome = row.get("outcome")
         yield (
@@ -90,13 +96,17 @@ def _screened(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _screened_once(said: Row, known: Row) -> Row:
-    """Keep a proposal's eligible screening result when a D1 supplement reports a later stage."""
+    """Return the updates `said` for a proposal's open data row, keeping `screened_in` if the row `known` has it and
+    a supplementary notice only reports a later stage.
+    """
     beyond = known.get("screening") == "screened_in" and said["screening"] != "screened_out"
     return said | {"screening": "screened_in"} if beyond else said
 
 
 def _advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, row updates) with the prices and council votes in a D2 notice."""
+    """Yield (proposal code, open data columns) with the text, price and council vote of each proposal in a
+    deliberation notice (D2).
+    """
     for row in told.facts.get("proposals", ()):
         vote = row.get("vote") or {}
         yield (
@@ -113,9 +123,9 @@ def _advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _corrected(told: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield row updates from a D2 notice.
+    """Yield (proposal code, open data columns) for each proposal in a deliberation notice (D2) or its supplement.
 
-    A supplement keeps the council's earlier vote; a session's D2 replaces it.
+    A supplement without a vote leaves the council's earlier vote columns unchanged.
     """
     for said, (code, row) in zip(told.facts.get("proposals", ()), _advanced(told), strict=True):
         anew = "vote" in said or "outcome" not in said
@@ -128,14 +138,18 @@ NOT_ADVANCED = {"lose": "not_advanced", "defer": "deferred", "refer": "referred"
 
 
 def _not_advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield stage updates for the proposals that a session's minutes rejected, deferred or referred."""
+    """Yield (proposal code, new stage column) for the proposals that a council session's minutes rejected, deferred
+    or referred.
+    """
     for one in told.facts.get("decided", ()):
         if one.get("purpose") == "proposal.advance" and one.get("choice") in NOT_ADVANCED:
             yield one["code"], {"stage": NOT_ADVANCED[one["choice"]]}
 
 
 def _voided(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> Iterator[tuple[str, Row]]:
-    """Yield updates putting a voided round's proposals back on the ballot, except rivals of ones already decided."""
+    """Yield (proposal code, open data columns) putting a voided voting round's proposals back on the ballot, except
+    rivals of ones already decided.
+    """
     lines = [p for d in data.of("round.frozen") if d.about == told.about for p in d.facts.get("projects", ())]
     decided = ("approved", "refused", "reconsidering")
     taken = {p.get("group") for p in lines if rows.get(p["code"], {}).get("stage") in decided}
@@ -145,7 +159,9 @@ def _voided(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> Iterato
 
 
 def _frozen(told: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield updates that put a frozen round's proposals on the ballot."""
+    """Yield (proposal code, open data columns) marking each proposal of a voting round whose ballot was just frozen
+    as on the ballot.
+    """
     for row in told.facts.get("projects", ()):
         fresh = {"votes": None, "funded": None}  # a repeated round discards the first count
         yield row["code"], {"round": told.about, "stage": "on_ballot", **fresh}
@@ -161,7 +177,9 @@ def _counted(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _resolved(told: Disclosure) -> Iterator[tuple[str, Row]]:
-    """Yield (proposal code, row updates) with the funding outcome in a D3 notice."""
+    """Yield (proposal code, open data columns) with the funding outcome of each proposal in a vote result notice
+    (D3).
+    """
     for row in told.facts.get("projects", ()):
         funded = bool(row.get("funded"))
         learnt: Row = {"funded": funded, "stage": "selected" if funded else "not_funded"}
@@ -169,7 +187,9 @@ def _resolved(told: Disclosure) -> Iterator[tuple[str, Row]]:
 
 
 def _opinion(told: Disclosure) -> Row:
-    """Return the row updates from an expert opinion. A commissioned quotation also implies feasibility."""
+    """Return the price or feasibility columns of a proposal's open data row from a log entry with an expert
+    opinion. A commissioned quotation also implies feasibility.
+    """
     kind, words = told.facts.get("kind"), told.facts.get("explanation")
     if kind == "price":
         quoted: Row = {"feasible": True} if told.facts.get("capacity") == "quoted" else {}
@@ -180,7 +200,7 @@ def _opinion(told: Disclosure) -> Row:
 
 
 def _approval(told: Disclosure) -> Row:
-    """Return the row updates for a proposal's approval or refusal."""
+    """Return the columns of a proposal's open data row from the log entry that approved or refused it."""
     approved = told.kind == "proposal.approved"
     return {
         "approved": approved,
@@ -192,7 +212,9 @@ def _approval(told: Disclosure) -> Row:
 
 
 def _refused_finally(told: Disclosure) -> Row:
-    """Return the row updates for a final refusal, whether by district ruling or because the council sought none."""
+    """Return the columns of a proposal's open data row after a final refusal, whether by district ruling or because
+    the council sought none.
+    """
     ruled = _approval(told) if "meeting" in told.facts else {}
     return ruled | {"approved": False, "stage": "refused_finally"}
 

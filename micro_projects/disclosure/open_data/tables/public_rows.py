@@ -99,7 +99,11 @@ def rounds(data: Dataset) -> Iterator[Row]:
 
 
 def _adopted(data: Dataset, mine: dict[str, Disclosure]) -> Row:
-    """Return the result columns from a round's adoption entry, which cover council-resolved rounds with no tally."""
+    """Return a voting round's winners, amount spent and adoption time as open data columns, or an empty dict if it
+    was not adopted.
+
+    `mine` holds the round's log entries by kind. This covers council-resolved rounds, which have no tally.
+    """
     told = mine.get("round.adopted")
     if told is None or data.only_counted or not data.exact:
         return {}
@@ -114,7 +118,10 @@ _CLOSES = ("round.extended", "round.opened")
 
 
 def _after_closing(data: Dataset, code: str, mine: dict[str, Disclosure]) -> Row:
-    """Return a round's turnout and result columns from its entries `mine`; empty if it has not closed."""
+    """Return a voting round's turnout and result as open data columns; empty if it has not closed.
+
+    `mine` holds its log entries by kind.
+    """
     if "round.closed" not in mine:
         return {}
     row = {"closed_at": instant(mine["round.closed"].at), "voted": mine["round.closed"].facts.get("voted")}
@@ -180,7 +187,7 @@ def overdue(data: Dataset) -> Iterator[Row]:
 
 
 def findings(data: Dataset) -> Iterator[Row]:
-    """Yield one table row per finding, in its latest published state."""
+    """Yield one open data table row per oversight finding, in its latest published state."""
     rows: dict[str, Row] = {}
     for told in data.told:
         if told.kind.startswith("finding.") and "finding" in told.facts and data.is_mine(told.about):
