@@ -69,12 +69,14 @@ def empty_offices(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _most_urgent(item: DeskItem) -> tuple[bool, float]:
-    """Return a sort key that puts actionable items first, then the earliest deadline."""
+    """Return the sort key of a task-list item: actionable items first, then by deadline (those without one first)."""
     return item.waits, item.deadline.timestamp() if item.deadline else 0
 
 
 def _unheld(rows: Sequence[Staffed], today: date) -> date | None:
-    """Return the first day from `today` that none of the terms covers, or None if there is no gap."""
+    """Return the first day from `today` on which a staff role is vacant, given its terms of office, or None if it
+    never is.
+    """
     return first_day_unheld([(row.from_on, row.until_on) for row in rows], today)
 
 
@@ -98,7 +100,7 @@ def _gaps(rows: Sequence[Staffed], terms: Terms, today: date) -> list[Gap]:
 
 
 def _ending(actor: Actor, gaps: Sequence[Gap]) -> Iterator[DeskItem]:
-    """Yield one task item per area and day for roles that are about to expire."""
+    """Yield one task-list warning per area and day for staff roles that are about to fall vacant."""
     alike: defaultdict[tuple[str, date], list[Gap]] = defaultdict(list)
     for gap in gaps:
         alike[gap.place.path, gap.day].append(gap)
@@ -114,8 +116,8 @@ def _line(
     facts: dict[str, Any],
     due: datetime | None = None,
 ) -> DeskItem:
-    """Build the task item for vacancies in one area, with message `own` for its administrator and `others` for
-    anyone else.
+    """Build the task-list item for vacant staff roles in one area, using message `own` if the actor administers the
+    area and `others` if not.
     """
     place = same[0].place
     facts = facts | {"place": place.name, "role": _named([gap.role for gap in same])}
@@ -158,7 +160,7 @@ def _speakers(actor: Actor, rows: Sequence[Staffed], terms: Terms, today: date) 
 
 
 def _named(roles: Sequence[str]) -> Sentence:
-    """Join the role names into one translatable message."""
+    """Join the names of staff roles into one translatable message."""
     first = build_message(ROLES[roles[0]])
     return build_message(AND, one=first, other=_named(roles[1:])) if roles[1:] else first
 

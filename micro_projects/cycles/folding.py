@@ -21,7 +21,10 @@ def folded(cycle: Cycle, before: Cycle | None) -> Markup:
 
 @lru_cache(maxsize=64)
 def _folded(lang: str, pack: str, last: tuple[str, int] | None) -> Markup:
-    """Render JSON-encoded rules as HTML, cached per language. `last` is the previous cycle's (rules JSON, year)."""
+    """Render a cycle's JSON-encoded rules as collapsible HTML groups, cached per language.
+
+    `last` is the previous cycle's (rules JSON, year), for marking changes.
+    """
     before = Pack.thawed(last[0].encode()) if last else None
     parts = pack_table.parts(Pack.thawed(pack.encode()), before=before)
     year = {"year": last[1]} if last else None

@@ -97,6 +97,9 @@ class _Sent:
     field_flags = {"required": True}
 
     def __call__(self, form: Any, field: Any) -> None:
+        """Validate a required form field: reject it if blank, but use its initial value if it was not submitted at
+        all.
+        """
         if not field.raw_data:
             field.data = field.object_data
             raise StopValidation
@@ -115,14 +118,16 @@ _PREFIX = {"caps": "cap_", "notice_days": "days_"}
 
 
 def inputs(entry: Entry) -> list[Input]:
-    """Return the form fields for one rule: one per part, or a single field."""
+    """Return the planning form's inputs for one cycle rule: one per sub-value (such as each category's cost cap),
+    or a single one.
+    """
     if not entry.parts:
         return [Input(entry.name, entry)]
     return [Input(_PREFIX[entry.name] + part.lower(), entry, part) for part in entry.parts]
 
 
 def _field(one: Input) -> Any:
-    """Build the WTForms field that suits the rule's unit."""
+    """Build the WTForms field that suits a cycle rule's type: checkbox, choice, money, percentage or integer."""
     entry = one.entry
     label = _l(entry.label)
     if one.part:
@@ -161,16 +166,20 @@ class PlanCycle(Form):
         return bool(faults)
 
     def pack(self) -> Pack:
-        """Build a `Pack` from the submitted rule fields."""
+        """Build the cycle rules (`Pack`) from the submitted planning form."""
         return Pack(**{name: self._rule(entry) for name, entry in ENTRIES.items()})
 
     def _rule(self, entry: Entry) -> Any:
-        """Return one rule's submitted value: a dict by part for multi-part rules, otherwise a single value."""
+        """Return the value submitted for one cycle rule; a dict if the rule has several values, such as a cost cap
+        per category.
+        """
         typed = {one.part: self.typed(one) for one in inputs(entry)}
         return typed if entry.parts else typed[""]
 
     def typed(self, one: Input) -> Any:
-        """Return a field's data in the form `Pack` stores it, or None if it could not be parsed."""
+        """Return the value submitted in one field of a cycle rule, as the rules store it (money in fen, multiple
+        choices space-separated), or None if it could not be parsed.
+        """
         data = self[one.name].data
         if one.entry.unit == SEVERAL:
             return " ".join(code for code in one.entry.words if code in (data or ()))
@@ -213,7 +222,7 @@ def starting(year: int, today: date, pack: Pack | None = None) -> dict[str, Any]
 
 
 def as_typed(pack: Pack) -> Iterator[tuple[str, Any]]:
-    """Yield (field name, form value) for each rule of `pack`."""
+    """Yield (field name, value) pairs that prefill the planning form with the cycle rules `pack`."""
     for entry in ENTRIES.values():
         value = getattr(pack, entry.name)
         for one in inputs(entry):

@@ -15,19 +15,25 @@ from micro_projects.web.i18n.messages import AgendaDue
 
 @KindHook
 def list_due_motions(place_id: int, now: datetime, /) -> list[AgendaDue]:
-    """Return what awaits a council motion. The kind is the motion's purpose, such as ``proposal.advance``."""
+    """Return what awaits a council motion in a community.
+
+    Implementations are registered per motion purpose, such as ``proposal.advance``.
+    """
 
 
 @KindHook
 def list_due_motions_for_subject(place_id: int, now: datetime, subject_id: int, /) -> list[AgendaDue]:
-    """Optional: `list_due_motions` for a single subject, for purposes where many may be waiting."""
+    """Return the pending council motions about one subject.
+
+    This optional hook avoids listing all of a community's due motions.
+    """
 
 
 @KindHook
 def apply_motion_decision(subject_id: int, choice: str, by: Actor, now: datetime, /) -> None:
-    """Carry out a decided motion.
+    """Apply the council's decision on a motion to its subject, such as a proposal.
 
-    `choice` is ``carry``, ``lose`` or specific to the purpose, such as ``defer``.
+    `choice` is ``carry``, ``lose`` or specific to the motion's purpose, such as ``defer``.
     """
 
 
@@ -58,9 +64,9 @@ def proposing_announced(cycle: Cycle, deadline: datetime, now: datetime, /) -> N
 
 @Event
 def wind_up_cycle(cycle: Cycle, by: Actor, now: datetime, /) -> bool:
-    """Close one batch of what ends with the cycle and return whether there was any.
+    """Close one batch of the items that end together with a budget cycle, and return whether there were any.
 
-    Repeated until there is none.
+    Emitted repeatedly until none is left.
     """
 
 
@@ -71,4 +77,4 @@ def check_cycle_unfinished(cycle_id: int, /) -> bool:
 
 @Event
 def select_cycle_unfinished(cycle_id: SQLColumnExpression[int], /) -> ColumnElement[bool]:
-    """Return `check_cycle_unfinished` as an SQL condition, so that the scheduler needs only one statement."""
+    """Return the SQL condition that the cycle still has something that is not final, such as a proposal or project."""

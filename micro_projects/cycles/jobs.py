@@ -23,7 +23,7 @@ def finished(now: datetime) -> Iterator[Due]:
 
 
 def _waits() -> list[ColumnElement[bool]]:
-    """Return the SQL conditions under which a cycle is unfinished.
+    """Return the SQL conditions, any one of which means that a cycle is unfinished.
 
     Projects and money come first because they match most often. The others are correlated to `Phase`, so they run
     only where proposing is over.

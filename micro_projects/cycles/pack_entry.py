@@ -41,7 +41,9 @@ class Entry:
 
     @property
     def parts(self) -> Mapping[str, str]:
-        """The labels of a multi-part rule's parts, by code; empty for a single-valued rule."""
+        """The labels, by code, of a cycle rule that has several values (such as a cost cap per category); empty
+        otherwise.
+        """
         return {} if self.unit in (ONE, SEVERAL) else self.words
 
 

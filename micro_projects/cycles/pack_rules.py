@@ -72,7 +72,10 @@ def _outside(pack: Pack, entry: Entry) -> Iterator[Fault]:
 
 
 def _against(pack: Pack, wrong: set[str]) -> Iterator[Fault]:
-    """Yield errors for rules that contradict each other. Budget checks are skipped if their inputs are in `wrong`."""
+    """Yield errors for cycle rules that contradict each other.
+
+    `wrong` names the rules already found invalid; the budget checks are skipped if they depend on one.
+    """
     yield from _ways_to_vote(pack)
     if not wrong & {"pool", "variation_reserve", "urgent_reserve"}:
         yield from _money(pack)
@@ -126,6 +129,6 @@ def fits(pack: Pack, name: str) -> bool:
 
 
 def _is(pack: Pack, said: str) -> bool:
-    """Return whether the condition `said`, written ``rule=value``, holds in the pack."""
+    """Return whether the cycle rules `pack` satisfy the condition `said`, written ``rule=value``."""
     rule, _, value = said.partition("=")
     return value in getattr(pack, rule).split()

@@ -55,12 +55,16 @@ class PackPart:
 
 
 def lines(pack: Pack, only: Collection[str] = (), before: Pack | None = None) -> list[PackLine]:
-    """Format the pack's applicable rules (or those in `only`) in display order, noting changes from `before`."""
+    """Return display rows for the cycle rules that apply, limited to the names in `only` if given, noting changes
+    from the rules `before`.
+    """
     return [_line(pack, name, before) for name in LABELS if (not only or name in only) and fits(pack, name)]
 
 
 def parts(pack: Pack, only: Collection[str] = (), before: Pack | None = None) -> list[PackPart]:
-    """Format the pack's applicable rules (or those in `only`) by group, omitting empty groups."""
+    """Return the applicable cycle rules formatted for display in groups, limited to the names in `only` if given
+    and noting changes from `before`. Empty groups are omitted.
+    """
     made = []
     for group in GROUPS:
         names = [e.name for e in group.entries if not only or e.name in only]
@@ -168,7 +172,9 @@ def amount(unit: str, value: int) -> str:
 
 
 def _of_part(name: str, part: str, value: int) -> str:
-    """Format one part of a multi-part rule, such as ``工程 ¥400,000.00``."""
+    """Format one value of a cycle rule that has several, such as the cost cap of one category: ``工程
+    ¥400,000.00``.
+    """
     entry = ENTRIES[name]
     what = _(entry.parts.get(part, part))
     return str(_("%(what)s %(amount)s", what=what, amount=amount(entry.unit, value)))

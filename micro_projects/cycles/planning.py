@@ -65,7 +65,9 @@ def folds(form: PlanCycle, before: Cycle | None) -> list[Fold]:
 
 
 def _line(form: PlanCycle, one: Input, last: Pack | None) -> Line:
-    """Build one field's help text against the previous rules `last`, reusing cached HTML for an untouched default."""
+    """Build the help text for one rule field of the cycle planning form, comparing it with the previous cycle's
+    rules `last`. An untouched default reuses cached HTML.
+    """
     line, was = _usual(language())[one.name], _value(last or _USUAL, one)
     differs = last is not None and form.typed(one) not in (None, was)
     if differs or was != _value(_USUAL, one):
@@ -79,7 +81,9 @@ def _line(form: PlanCycle, one: Input, last: Pack | None) -> Line:
 
 @cache
 def _untouched(spoken: str) -> dict[str, tuple[Any, Line]]:
-    """Return each field's default data and pre-rendered `Line`, by name, cached per language `spoken`."""
+    """Return (default value, help text with pre-rendered HTML) for each rule field of the cycle planning form, by
+    field name. Cached per language `spoken`.
+    """
     form = PlanCycle(formdata=None, data=dict(as_typed(_USUAL)), meta={"csrf": False})
     rule = get_template_attribute("cycles/_rules.html", "rule")
     return {
@@ -90,12 +94,17 @@ def _untouched(spoken: str) -> dict[str, tuple[Any, Line]]:
 
 @cache
 def _usual(spoken: str) -> dict[str, Line]:
-    """Return each field's default `Line`, by name, cached per language `spoken`."""
+    """Return the default help text of each rule field of the cycle planning form, by field name.
+
+    Cached per language `spoken`.
+    """
     return {one.name: _as_usual(one) for entry in ENTRIES.values() for one in inputs(entry)}
 
 
 def _as_usual(one: Input) -> Line:
-    """Build a field's help text showing its default value and the default's source."""
+    """Build the help text for a rule field of the cycle planning form, with its default value and that default's
+    source.
+    """
     entry, usual = one.entry, _shown(one, _value(_USUAL, one))
     first = not one.part or next(iter(entry.parts)) == one.part
     said = _("默认为%(value)s（%(source)s）", value=usual, source=usual_source(entry.name))
@@ -103,13 +112,13 @@ def _as_usual(one: Input) -> Line:
 
 
 def _value(pack: Pack, one: Input) -> Any:
-    """Return the pack's value for the rule, or rule part, that the field sets."""
+    """Return the value that the cycle rules `pack` give to the planning form's field `one`."""
     value = getattr(pack, one.entry.name)
     return value[one.part] if one.part else value
 
 
 def _shown(one: Input, value: Any) -> str:
-    """Format a field's value for display."""
+    """Format the value of one cycle-rule field for display, with its unit."""
     return amount(one.entry.unit, value) if one.part else shown(one.entry.name, value)
 
 

@@ -91,7 +91,9 @@ def asking(place_id: int, now: datetime) -> Cycle | None:
 
 
 def asks(now: datetime) -> ColumnElement[bool]:
-    """Return the SQL condition that a `Phase` is in progress at `now`."""
+    """Return the SQL condition that a cycle phase with an end date (only proposing has one) is in progress at
+    `now`.
+    """
     return (Phase.starts_at <= now) & (Phase.ends_at > now)
 
 
@@ -194,14 +196,18 @@ def _in_state(state: str) -> Executable:
 
 
 def past_proposing(now: datetime, waits: Sequence[ColumnElement[bool]]) -> Sequence[tuple[int, datetime]]:
-    """Return (id, end of proposing) for open cycles past their proposing window that match none of the `waits`
-    conditions.
+    """Return (id, end of proposing) for open cycles past their proposing window.
+
+    `waits` are SQL conditions for unfinished work; a cycle that matches any is left out.
     """
     return [(row[0], row[1]) for row in db.session.execute(select_past_proposing(now, waits)) if row[1]]
 
 
 def select_past_proposing(now: Moment, waits: Sequence[ColumnElement[bool]]) -> Select[int, datetime | None]:
-    """Build the query for open cycles past their proposing window that match none of the `waits` conditions."""
+    """Build the query for (id, end of proposing) of open cycles past their proposing window.
+
+    `waits` are SQL conditions for unfinished work; a cycle that matches any is left out.
+    """
     return (
         select(Cycle.id, Phase.ends_at)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
@@ -249,8 +255,8 @@ def staffed(paths: Sequence[str], today: date) -> list[Staffed]:
 
 @built_once
 def _staffed(below: Sequence[str], upper: Sequence[str], today: date, soon: date) -> Executable:
-    """Build the query for terms of office active between `today` and `soon`, in areas under `below` or listed in
-    `upper`.
+    """Build the query listing areas with their staff terms of office active between `today` and `soon`, as
+    `Staffed` rows. It covers the areas at or under the paths `below` and those listed in `upper`.
     """
     has_cycle = exists().where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
     term, other = RoleHolding, get_alias(RoleHolding, "ending")

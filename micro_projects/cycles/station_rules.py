@@ -127,9 +127,10 @@ Window = tuple[datetime, datetime | None]
 def standing(
     state: str, phases: Mapping[str, Window], notices: Sequence[Posted], vote: Vote | None, now: datetime
 ) -> Standing:
-    """Return the cycle's current stage, status and deadline.
+    """Return a budget cycle's current stage (such as proposing or voting), status and deadline.
 
-    `notices` are its C1 and D1–D3 notices, oldest first, including supplements.
+    `notices` are the public notices of its rules, proposals, deliberation and result, oldest first, including
+    supplements.
     """
     if state in ("planned", "moved", "dropped"):
         return Standing(BEFORE, state)
@@ -155,8 +156,8 @@ def _left_out(notices: Sequence[Posted]) -> tuple[int, ...]:
 
 
 def gates(notices: Sequence[Posted], vote: Vote | None, now: datetime) -> dict[str, Posted]:
-    """Return the notice that controls each stage, by kind: the first released, else the first running, else the
-    newest.
+    """Return, by notice kind, the public notice that decides whether a cycle may advance: the first released, else
+    the first running, else the newest.
     """
     found = {}
     for kind in {n.kind for n in notices}:
@@ -171,9 +172,9 @@ def gates(notices: Sequence[Posted], vote: Vote | None, now: datetime) -> dict[s
 
 
 def _of_round(result: Posted, vote: Vote | None) -> bool:
-    """Return whether a D3 notice belongs to the current round.
+    """Return whether a public notice of voting results belongs to the current, decided round `vote`.
 
-    If all rounds are void, return whether it was released and no proposal is back on the ballot.
+    If all rounds are void (`vote` is None), return whether it was released and no proposal is back on the ballot.
     """
     if vote is None:
         return result.passed and not result.on_ballot
@@ -181,7 +182,7 @@ def _of_round(result: Posted, vote: Vote | None) -> bool:
 
 
 def _voting(vote: Vote, now: datetime) -> Standing:
-    """Return the cycle's position while its voting round is undecided."""
+    """Return a cycle's stage, status and deadline while its voting round is undecided."""
     if vote.by_council:
         return Standing(RESOLVE, "resolving")
     if vote.counted:
@@ -199,8 +200,8 @@ _NEXT = {D1: (DELIBERATE, "deliberating"), D2: (RESOLVE, "preparing"), D3: (EXEC
 
 
 def _behind(notice: Posted, station: int, words: str, now: datetime) -> Standing:
-    """Return the cycle's position given the controlling notice: the next stage if released, otherwise `station` and
-    why it waits.
+    """Return a cycle's progress at a public notice: the next stage if the notice is released, otherwise the stage
+    `station` and why it waits. `words` is the status key while the notice period runs.
     """
     if notice.passed:
         return Standing(*_NEXT[station])
@@ -214,7 +215,10 @@ def _behind(notice: Posted, station: int, words: str, now: datetime) -> Standing
 
 
 def _proposing(window: Window, pack: Posted | None, now: datetime) -> Standing:
-    """Return the cycle's position up to the end of proposing. `pack` is the C1 notice of the cycle rules."""
+    """Return a cycle's stage, status and deadline before its proposals go on public notice.
+
+    `window` is the proposing period and `pack` the public notice of the cycle rules.
+    """
     starts, ends = window
     if pack is not None and not pack.passed:
         return _behind(pack, BEFORE, "pack", now)

@@ -33,7 +33,9 @@ def _untold(now: Moment) -> Select[Phase]:
     """Build the query for running proposing phases whose start or closing reminder has not been announced."""
 
     def told(occasion: str) -> Exists:
-        """Return the SQL condition that this occasion was already announced for the phase's cycle."""
+        """Return the SQL condition that `occasion` (the start or imminent end of proposing) was already announced
+        to residents for the phase's cycle.
+        """
         return exists().where(Announcement.key == cast(Phase.cycle_id, Text) + f"-{occasion}")
 
     ends_soon = (Phase.ends_at <= now + SOON) & ~told("proposing-ends")

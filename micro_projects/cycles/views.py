@@ -39,7 +39,9 @@ def _own(place: str) -> Place:
 
 
 def _begun(community: Place) -> PlanCycle:
-    """Build the planning form, prefilled from the rejected or previous cycle and overlaid with any submitted data."""
+    """Build the cycle planning form for the next year without a cycle, prefilled from the rejected or previous
+    cycle and overlaid with any submitted data.
+    """
     today = now().astimezone(ZONE).date()
     taken = {c.year for c in queries.of_place(community.id) if c.state != "dropped"}
     year = next(one for one in count((today + LEAD).year) if one not in taken)

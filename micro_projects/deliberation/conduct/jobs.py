@@ -23,12 +23,14 @@ def unappealed(now: datetime) -> Iterator[Due]:
 
 
 def close(due: Due, now: datetime) -> None:
-    """Close the appeal period of the review named by `due`, leaving the contribution hidden."""
+    """Close the expired appeal period of the moderation review named by `due`, leaving the user's post hidden."""
     actions.close(CLOCK_ACTOR, queries.by_id(int(due.key.partition(":")[0])), now)
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Yield a job for each overdue report or appeal, once per role that misses its deadline."""
+    """Yield a job for each overdue report of a user's post, or appeal against hiding it, once per role that misses
+    its deadline.
+    """
     done = done_keys(OVERDUE)
     for review in queries.over(("open", "appealed"), now):
         key = f"{review.id}:{review.state}:{review.office}"
@@ -37,7 +39,7 @@ def late(now: datetime) -> Iterator[Due]:
 
 
 def note_late(due: Due, now: datetime) -> None:
-    """Disclose that the review named by `due` is overdue and escalate it to the next role."""
+    """Publish that the moderation review named by `due` is overdue and escalate it to the next role."""
     actions.note_overdue(CLOCK_ACTOR, queries.by_id(int(due.key.partition(":")[0])), now)
 
 

@@ -32,7 +32,7 @@ CONFIRMED = N_("您的申诉不成立，发言仍然隐藏，理由见决定。"
 
 
 def to(people: Iterable[int | None], msgid: str, review: WordsReview, now: datetime) -> None:
-    """Send the notification `msgid` to `people`, linking to the review's page."""
+    """Send the notification `msgid` to `people`, linking to the moderation review's page."""
     facts: dict[str, object] = {"until": review.due_at} if "%(until)" in msgid else {}
     if msgid in (HID, KEPT):
         facts["private"] = True

@@ -69,7 +69,7 @@ def months(place_id: int) -> dict[str, Month]:
     found: dict[str, Month] = {}
 
     def of(at: datetime) -> Month:
-        """Return the counters for the month containing `at`, creating them if needed."""
+        """Return the moderation counters for the month containing `at`, creating them if needed."""
         return found.setdefault(month_of(at), Month())
 
     said = select(Contribution.month, func.count()).where(Contribution.place_id == place_id)

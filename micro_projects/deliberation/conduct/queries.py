@@ -21,12 +21,18 @@ def newest_of(person_id: int, most: int) -> list[datetime]:
 
 
 def hidden(kind: str, ids: Sequence[int]) -> dict[int, Hidden]:
-    """Return the hiding details, keyed by id, of those contributions among `ids` that are hidden."""
+    """Return why, when and by which role each hidden post among `ids` was hidden, keyed by id.
+
+    `kind` is the type of post, such as ``comment``.
+    """
     return {key[1]: why for key, why in hidden_of({kind: ids}).items()}
 
 
 def hidden_of(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], Hidden]:
-    """Return the hiding details of hidden contributions, keyed by (kind, id). `wanted` maps each kind to ids."""
+    """Return why, when and by which role each hidden post was hidden, keyed by (kind, id).
+
+    `wanted` maps each kind of post, such as ``comment``, to the ids to check.
+    """
     query = (
         select(WordsReview, WordsDecision)
         .join(WordsDecision, (WordsDecision.review_id == WordsReview.id) & WordsDecision.on_appeal.is_(False))

@@ -72,15 +72,15 @@ def words_changed(kind: str, said_id: int, now: datetime) -> None:
 
 
 def _hand_on(review: WordsReview, said: rules.ContributionText, now: datetime) -> None:
-    """Escalate the review to the next role if every holder of the current one is recused."""
+    """Escalate a moderation review to the next role if every holder of the current one is recused."""
     free = _deciders(review, said, now)
     if review.office != rules.CHAIN[-1] and not free.holders[review.office] - free.apart:
         _to_next(review, free, notifications.REPORTED, now)
 
 
 def _to_next(review: WordsReview, free: queries.Deciders, letter: str, now: datetime) -> None:
-    """Assign the review to the next eligible role, restart its deadline and send that role the notification
-    `letter`.
+    """Assign a moderation review to the next eligible role, restart its deadline and send that role the
+    notification `letter`.
     """
     review.office = free.office(review.office)
     review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)

@@ -64,23 +64,27 @@ def earlier(review: WordsReview, now_said: ContributionText) -> list[str]:
 
 
 def _on_card(review: WordsReview) -> list[str]:
-    """Return the contribution's quotations on the voting card, or an empty list if its kind is never quoted."""
+    """Return the passages of the reviewed post that are quoted on the voters' argument card; empty if its kind is
+    never quoted.
+    """
     known = conduct_hooks.list_card_quotations.is_implemented(review.kind)
     return list(conduct_hooks.list_card_quotations(review.kind, review.said_id)) if known else []
 
 
 def in_all(review: WordsReview, now_said: ContributionText) -> ContributionText:
-    """Return `now_said` with the contribution's earlier texts (see `earlier`) prepended to its text."""
+    """Return a reported post's current content `now_said`, with its earlier reported or still displayed versions
+    prepended to the text.
+    """
     return now_said._replace(text="\n\n".join([*earlier(review, now_said), now_said.text]))
 
 
 def review(token: str) -> WordsReview:
-    """Return the review with this URL token. Raises `Refused` (404) if there is none."""
+    """Return the moderation review with this URL token. Raises `Refused` (404) if there is none."""
     return require_found(db.session.scalar(select(WordsReview).where(WordsReview.token == token)), NO_REVIEW)
 
 
 def by_id(review_id: int) -> WordsReview:
-    """Return the review with this primary key, which must exist."""
+    """Return the moderation review with this primary key, which must exist."""
     return db.session.get_one(WordsReview, review_id)
 
 
@@ -91,19 +95,19 @@ def of_words(kind: str, said_id: int) -> WordsReview | None:
 
 
 def my_report(review_id: int, person_id: int | None) -> Report | None:
-    """Return the report that a person filed in a review, or None."""
+    """Return the report that a person filed about the post under a moderation review, or None."""
     query = select(Report).where(Report.review_id == review_id, Report.reporter_id == person_id)
     return db.session.scalar(query)
 
 
 def reports(review_id: int) -> Sequence[Report]:
-    """Return up to `MOST` of a review's reports, oldest first."""
+    """Return the users' reports in a moderation review, oldest first and limited to `MOST` rows."""
     query = select(Report).where(Report.review_id == review_id)
     return db.session.scalars(query.order_by(Report.id).limit(MOST)).all()
 
 
 def newest_reports(person_id: int, most: int) -> list[datetime]:
-    """Return the times of a person's latest `most` reports, newest first."""
+    """Return when a person last reported other users' posts: up to `most` times, newest first."""
     query = select(Report.at).where(Report.reporter_id == person_id)
     return list(db.session.scalars(query.order_by(Report.at.desc()).limit(most)))
 
@@ -120,7 +124,7 @@ def decisions(review_id: int) -> dict[bool, WordsDecision]:
 
 
 def appeal(review_id: int) -> WordsAppeal | None:
-    """Return the author's appeal in a review, or None."""
+    """Return the author's appeal against the hiding of their post in this moderation review, or None."""
     return db.session.get(WordsAppeal, review_id)
 
 
@@ -132,7 +136,9 @@ class Deciders:
     apart: frozenset[int]
 
     def office(self, after: str = "") -> str:
-        """Return the first role after `after` that has a non-recused holder, or the last role if none has."""
+        """Return the role that should decide a moderation review: the first after `after` in the escalation order
+        with a non-recused holder, or else the last role.
+        """
         return rules.falls_to(self.holders, self.apart, after)
 
 
@@ -169,7 +175,7 @@ def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_qu
 
 
 def waiting_below(actor: Actor) -> list[WordsReview]:
-    """Return the undecided reviews assigned to the actor's roles, earliest deadline first.
+    """Return the undecided moderation reviews assigned to the actor's roles, earliest deadline first.
 
     Excludes those where the actor is the author, a reporter or an earlier decider.
     """
@@ -192,6 +198,6 @@ def waiting_below(actor: Actor) -> list[WordsReview]:
 
 
 def over(states: Sequence[str], now: datetime) -> list[WordsReview]:
-    """Return the reviews in one of `states` whose deadline has passed, earliest first."""
+    """Return the moderation reviews in one of `states` whose deadline has passed, earliest first."""
     query = select(WordsReview).where(WordsReview.state.in_(states), WordsReview.due_at <= now)
     return list(db.session.scalars(query.order_by(WordsReview.due_at, WordsReview.id)))

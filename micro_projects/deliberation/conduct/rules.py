@@ -126,12 +126,12 @@ class Hidden(NamedTuple):
 
     @property
     def ground_word(self) -> str:
-        """The ground's label, as an untranslated message id."""
+        """The label of the ground on which the post was hidden, as an untranslated message id."""
         return GROUNDS[self.ground]
 
     @property
     def office_word(self) -> str:
-        """The deciding role's label, as an untranslated message id."""
+        """The label of the role that hid the post, as an untranslated message id."""
         return OFFICES[self.office]
 
 
@@ -150,15 +150,15 @@ def concerned(words: str, names: Collection[str]) -> bool:
 
 
 def about_office(words: str, office: str) -> bool:
-    """Return whether the text mentions the role by title.
-
-    Applies only to the moderator, who oversees deliberation.
+    """Return whether the role `office` is the moderator and the text mentions that title, which bars moderators
+    from reviewing it. Always False for other roles.
     """
     return office == "moderator" and OFFICES["moderator"] in words
 
 
 def falls_to(holders: Mapping[str, Collection[int]], apart: Collection[int], after: str = "") -> str:
-    """Return the first role after `after` with a holder who is not in `apart`, the set of recused person ids.
+    """Return the role that should decide a moderation review: the first after `after` in the escalation order with
+    a holder who is not among the recused person ids `apart`.
 
     Falls back to the last role, so the review is shown publicly as waiting for the district.
     """

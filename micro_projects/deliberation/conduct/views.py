@@ -161,7 +161,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
 
 
 def _decided(actor: Actor | None, decisions: dict[bool, WordsDecision]) -> bool:
-    """Return whether `actor` made any of the decisions."""
+    """Return whether `actor` made any of these moderation decisions."""
     return actor is not None and any(row.by_id == actor.person_id for row in decisions.values())
 
 
@@ -174,8 +174,8 @@ def _sure(actor: Actor | None) -> Actor:
 def _step(
     token: str, name: str, form: Any, do: Callable[[WordsReview, datetime], object], within: Within
 ) -> Any:
-    """Handle a review form: run `do` in the `within` transaction and redirect, or redisplay form `name` with
-    errors.
+    """Handle a form on the moderation review page: run `do` in the `within` transaction and redirect, or redisplay
+    form `name` with errors.
     """
     row = queries.review(token)
     return handle_form(
@@ -223,7 +223,7 @@ def decide_appeal(token: str) -> Any:
     form = DecideAppealForm()
 
     def do(row: WordsReview, at: datetime) -> None:
-        """Record the submitted decision on the appeal."""
+        """Record the submitted decision on an appeal against hiding a post."""
         actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", form.reason.data or "", at)
 
     return _step(token, "decide_appeal", form, do, publish)

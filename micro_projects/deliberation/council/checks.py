@@ -82,7 +82,9 @@ def results() -> Iterator[Finding]:
 
 
 def _count_of(table: Any, choice: str) -> Any:
-    """Return a subquery, correlated to `Motion`, counting the rows of `table` with this choice."""
+    """Return a subquery counting the votes or secret ballots (`table`) with this choice on the outer query's
+    motion.
+    """
     query = select(func.count()).where(table.motion_id == Motion.id, table.choice == choice)
     return query.correlate(Motion).scalar_subquery()
 
@@ -167,8 +169,8 @@ def head_counts() -> Iterator[Finding]:
 
 
 def nothing_typed() -> Iterator[Finding]:
-    """Yield a finding for each council-only action (`BY_MOTION`) not recorded at the same instant as a motion on
-    it.
+    """Yield an integrity finding for each audit entry of an action that only the council may decide, such as
+    advancing a proposal, without a motion on its subject at the same instant.
     """
     moved = aliased(JournalEntry)
     decided = exists().where(

@@ -88,7 +88,9 @@ def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
 
 
 def _of_session(line: desk_queries.SessionLine, roles: set[str], now: datetime) -> list[DeskItem]:
-    """Return the tasks that one session creates for a user with these roles."""
+    """Return the task-list items that one council session creates for a user with these roles, such as chairing it
+    or signing its minutes.
+    """
     named = {"code": line.code}
     facts = {"session": line.code}
     items = []

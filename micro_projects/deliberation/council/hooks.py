@@ -98,7 +98,9 @@ def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now:
 
 
 def proposals_moved(proposals: Sequence[Any], act: str, by: Actor, now: datetime) -> None:
-    """Void the council's decisions on proposals that were returned to deliberation by an upheld D2 objection."""
+    """Void the council's decisions on these proposals if the transition `act` is ``return``: an upheld objection
+    sent them back to deliberation.
+    """
     if act == "return":
         decisions_void(proposals, by, now)
 

@@ -11,12 +11,13 @@ from micro_projects.kernel.money import Money
 
 @KindHook
 def get_motion_amounts(subject_ids: Sequence[int], /) -> dict[int, Money]:
-    """Return how much money each motion moves, to check the committee's limits.
-
-    The kind is the motion's purpose.
+    """Return how much money a council motion on each subject involves, by subject id, to check the standing
+    committee's limit. Implementations are registered per motion purpose.
     """
 
 
 @KindHook
 def list_involved_firms(subject_id: int, /) -> set[str]:
-    """Return the credit codes of contractors whose staff must recuse themselves."""
+    """Return the credit codes of the contractors involved in a motion's subject; council members tied to them must
+    recuse themselves.
+    """

@@ -86,7 +86,9 @@ def unsupported(now: datetime) -> Iterator[Due]:
 
 
 def lapse(due: Due, now: datetime) -> None:
-    """Mark the petition named by `due` as lapsed."""
+    """Mark the petition for a council session named by `due` as lapsed, because it collected too few signatures in
+    time.
+    """
     requirement_actions.lapse(CLOCK_ACTOR, db.session.get_one(Requirement, int(due.key)), now)
 
 

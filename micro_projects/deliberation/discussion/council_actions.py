@@ -65,10 +65,10 @@ def decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
 
 
 def require_may_advance(proposal: Proposal) -> None:
-    """Raise `Refused` if a proposal cannot advance (P7).
+    """Raise `Refused` if the council cannot advance a proposal to the vote (P7).
 
-    That is the case if it lacks opinions on its current text, exceeds the price cap, owes a new version, is held by
-    a D1 notice or was carried to the next cycle.
+    That is the case if it lacks professional opinions on its current text, exceeds the price cap, owes a new
+    version, is held by the public notice of its screening (D1) or was carried to the next cycle.
     """
     if proposal.state == "deferred":
         require(proposals.carried_to(proposal.id) is None, proposal_rules.ALREADY_CARRIED)
@@ -84,7 +84,9 @@ def require_may_advance(proposal: Proposal) -> None:
 
 
 def post_d2(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datetime) -> None:
-    """Post a D2 notice, one per cycle, for the proposals a session advanced, once its minutes are final (P9)."""
+    """Post the public notice of the deliberation results (D2), one per cycle, for the proposals that a council
+    session advanced, once its minutes are final (P9).
+    """
     carried = {
         m.subject_id: m
         for m in motions
@@ -125,7 +127,9 @@ def _post(
 
 
 def _before(rows: Sequence[Proposal]) -> Any:
-    """Return the earlier D2 notice that a single re-deliberated proposal's new notice supersedes, or None."""
+    """Return the earlier public notice of deliberation (D2) that a new one for the proposals `rows` supersedes;
+    None if there is none or `rows` has more than one proposal.
+    """
     older = notices.newest(rows[0].id, "D2") if len(rows) == 1 else None
     return older[0] if older else None
 
@@ -138,8 +142,8 @@ def _vote(motion: Motion) -> dict[str, Any]:
 
 
 def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
-    """Return each proposal's facts for the D2 notice, keyed by id: text, hash, price, opinions, conditions and
-    arguments.
+    """Return each proposal's data for the public notice of deliberation (D2), keyed by id: text, hash, price,
+    professional opinions, ballot conditions, comments and arguments.
     """
     versions = proposals.versions(ids)
     known = opinion_queries.in_force(ids)
@@ -183,7 +187,9 @@ def _card(card: Any) -> dict[str, Any]:
         return {}
 
     def lines(side: Sequence[Any]) -> list[dict[str, Any]]:
-        """Return the public log facts for one side's statements: text, author and agreement counts."""
+        """Return the arguments on one side (for or against) of a proposal as data for a public notice: text, author
+        and agreement counts.
+        """
         return [
             {
                 "text": own_parts.mark_user_text(one.text),
@@ -205,9 +211,8 @@ def _card(card: Any) -> dict[str, Any]:
 
 
 def _opinions(known: dict[int, InForce]) -> dict[int, list[dict[str, object]]]:
-    """Return each proposal's current opinions as notice facts, with their line items and documents.
-
-    Runs two queries.
+    """Return each proposal's current professional opinions, with their line items and documents, as data for a
+    public notice, keyed by proposal id. Runs two queries.
     """
     rows = {one: [there.of[k] for k in opinion_rules.KINDS if k in there.of] for one, there in known.items()}
     every = [row.id for of_one in rows.values() for row in of_one]

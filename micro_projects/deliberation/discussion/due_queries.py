@@ -34,17 +34,18 @@ def merges_over(now: datetime) -> list[tuple[int, datetime]]:
 
 
 def without_agenda_opinion() -> list[tuple[int, datetime]]:
-    """Return (cycle id, start of discussion) for open cycles with neither an agenda opinion nor a record of
-    silence.
+    """Return (cycle id, start of discussion) for open cycles where the community committee has neither given its
+    opinion on the agenda nor been recorded as silent.
     """
     return [(row[0], row[1]) for row in db.session.execute(select_without_agenda_opinion())]
 
 
 def select_without_agenda_opinion() -> Select[int, datetime]:
-    """Build the query for open cycles awaiting the committee's agenda opinion.
+    """Build the query for (cycle id, start of discussion) of open cycles that await the community committee's
+    opinion on the agenda.
 
-    Discussion cannot begin before D1, so cycles without a D1 notice are excluded to avoid reading their audit
-    trail.
+    Discussion cannot begin before the public notice of proposals (D1), so cycles without one are excluded to avoid
+    reading their audit trail.
     """
     noted = select(AgendaOpinion.cycle_id)
     disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")

@@ -21,23 +21,23 @@ class Motion(Protocol):
 
     @property
     def subject_id(self) -> int | None:
-        """None for a motion about no subject."""
+        """The id of what the council motion is about, such as a proposal; None for a member's own topic."""
 
     @property
     def choice(self) -> str | None:
-        """The decision, such as ``carry``."""
+        """The outcome of the council motion, such as ``carry``, ``lose`` or ``defer``."""
 
     @property
     def yes(self) -> int:
-        """Votes in favour."""
+        """The number of council members who voted for the motion."""
 
     @property
     def no(self) -> int:
-        """Votes against."""
+        """The number of council members who voted against the motion."""
 
     @property
     def abstain(self) -> int:
-        """Abstentions."""
+        """The number of council members who abstained on the motion."""
 
     @property
     def text(self) -> str:
@@ -49,7 +49,7 @@ class Argument(Protocol):
 
     @property
     def text(self) -> str:
-        """The argument's text."""
+        """The text of a resident's argument for or against a proposal."""
 
 
 class ArgumentCard(Protocol):
@@ -57,11 +57,11 @@ class ArgumentCard(Protocol):
 
     @property
     def for_(self) -> Sequence[Argument]:
-        """The arguments in favour."""
+        """The leading arguments in favour of the proposal."""
 
     @property
     def against(self) -> Sequence[Argument]:
-        """The arguments against."""
+        """The leading arguments against the proposal."""
 
 
 @Hook
@@ -71,17 +71,20 @@ def get_argument_cards(proposal_ids: Sequence[int], /) -> Mapping[int, ArgumentC
 
 @Hook
 def find_comments_on_card(comment_ids: Sequence[int], /) -> set[int]:
-    """Return those of the comments that appear on an argument card."""
+    """Return the ids of those comments that have been quoted as an argument for or against their proposal."""
 
 
 @Hook
 def list_hidden_card_passages(proposal_ids: Sequence[int], /) -> dict[int, list[str]]:
-    """Return passages hidden from each argument card. Notices quote no comment that contains one."""
+    """Return, by proposal id, the passages quoted from comments as arguments and then hidden by moderation.
+
+    Public notices omit any comment that contains one.
+    """
 
 
 @Hook
 def get_opinion_groups(place_id: int, person_ids: Sequence[int], /) -> dict[int, int]:
-    """Return each person's group in the newest open conversation.
+    """Return each person's opinion group in the community's newest open viewpoint survey, keyed by person id.
 
     For external programs; never show it on a page.
     """

@@ -39,7 +39,7 @@ def late_opinions(now: datetime) -> Iterator[Due]:
 
 
 def note_opinion(due: Due, now: datetime) -> None:
-    """Publish that the opinion named by `due` is overdue, if it is still missing."""
+    """Publish that the professional opinion on a proposal named by `due` is overdue, if it is still missing."""
     proposal = proposals.by_id(int(due.key.partition(":")[0]))
     what = "legality" if due.key.endswith(_SUFFIX["legality"]) else "opinion"
     given = opinion_queries.of(proposal)
@@ -69,7 +69,7 @@ def merges_over(now: datetime) -> Iterator[Due]:
 
 
 def end_merge(due: Due, now: datetime) -> None:
-    """End the merge offer named by `due`."""
+    """End the offer to merge proposals named by `due`, because it has expired or the proposals have changed."""
     text_actions.end_merge(CLOCK_ACTOR, queries.merge_by_id(int(due.key)), now)
 
 

@@ -105,7 +105,9 @@ def glance(proposal: Proposal, now: datetime) -> Glance:
 
 @built_once
 def _glance(now: datetime, proposal_id: int, cycle_id: int) -> Executable:
-    """Build one union query for a proposal's discussion counts, opinions, conditions, D2 date and site visits."""
+    """Build one union query for the summary on a proposal's page: discussion counts, professional opinions, ballot
+    conditions, the date of the deliberation notice and site visits.
+    """
     ids = [proposal_id]
     return union_all(
         _summary(proposal_id),
@@ -118,7 +120,9 @@ def _glance(now: datetime, proposal_id: int, cycle_id: int) -> Executable:
 
 
 def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the union branch with a proposal's comment and question counts, next answer deadline and merge offer."""
+    """Build the query for a proposal's numbers of comments, questions, unanswered questions and hidden posts, its
+    next answer deadline and any open merge offer, as one row of the proposal page's union query.
+    """
     said = select(func.count()).where(Comment.proposal_id == Proposal.id)
     asked = select(func.count()).where(Question.proposal_id == Proposal.id)
     answered = exists().where(Answer.question_id == Question.id).correlate(Question)
@@ -154,7 +158,9 @@ def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def _opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the union branch with the proposal's latest opinion of each kind."""
+    """Build the query for a proposal's latest professional opinion of each kind, as rows of the proposal page's
+    union query.
+    """
     newest = select(func.max(Opinion.id)).where(Opinion.proposal_id == proposal_id).group_by(Opinion.kind)
     return (
         select(
@@ -182,7 +188,9 @@ def legality_rows(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def _first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the union branch with the time of the cycle's first D2 notice and the latest calendar version."""
+    """Build the query for the time of the cycle's first deliberation notice (D2) and the latest working-day
+    calendar version, as one row of the proposal page's union query.
+    """
     first = func.min(Notice.posted_at)
     calendar = select(func.coalesce(func.max(CalendarVersion.id), 0)).scalar_subquery()
     row = condition_rows.columns(cast(proposal_id, Integer), literal("D2"), at=first, version=calendar)
@@ -190,10 +198,14 @@ def _first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def _visits(proposal_id: int, now: datetime) -> list[Select[*tuple[Any, ...]]]:
-    """Build the union branches for a proposal's site visits: number reported, next, unreported and report due."""
+    """Build four queries on a proposal's site visits for the proposal page's union query: the number reported, the
+    next start, the oldest unreported start and the earliest report deadline.
+    """
 
     def row(kind: str, **given: Any) -> Select[*tuple[Any, ...]]:
-        """Build one site visit branch of the union, labelled "visit/<kind>"."""
+        """Build a query that selects the aggregates `given` over a proposal's site visits, as a row tagged
+        ``visit/<kind>`` in the proposal page's union query.
+        """
         what = condition_rows.columns(cast(proposal_id, Integer), literal(f"visit/{kind}"), **given)
         return select(*what).where(SiteVisit.proposal_id == proposal_id)
 

@@ -28,7 +28,9 @@ def merge_by_id(merge_id: int) -> Merge:
 
 
 def merge_parts(merge_id: int) -> list[tuple[MergePart, Proposal, str]]:
-    """Return (part, proposal, author's name) for each proposal in a merge offer, the surviving one first."""
+    """Return (the proposal's entry in the offer, proposal, author's name) for each proposal in an offer to merge,
+    the surviving one first. The entry holds the author's answer.
+    """
     query = (
         select(MergePart, Proposal, Person.public_name)
         .join(Proposal, Proposal.id == MergePart.proposal_id)
@@ -58,7 +60,9 @@ def open_merges(ids: Sequence[int]) -> list[Merge]:
 
 
 def agenda_opinion(cycle_id: int) -> AgendaOpinion | None:
-    """Return a cycle's agenda opinion or record of silence, or None if neither exists yet."""
+    """Return the community committee's opinion on a cycle's agenda, or the record that it gave none; None if
+    neither exists yet.
+    """
     return db.session.get(AgendaOpinion, cycle_id)
 
 

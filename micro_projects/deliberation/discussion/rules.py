@@ -90,10 +90,10 @@ class Assessed:
 
 
 def blocked(version: int, opinion: Assessed | None, cap: Money, *, owed: bool) -> str | None:
-    """Return why a proposal cannot go on the council's agenda (``rerun``, ``no_opinion``, ``price``), or None.
+    """Return why a proposal cannot go on the council's agenda, or None if it can: ``rerun`` (`owed`: a new version
+    is required after an objection), ``no_opinion`` (this `version` is not assessed) or ``price`` (over `cap`).
 
-    `owed` means that a new version is required after an objection. Infeasibility does not block it: the council
-    weighs that.
+    Infeasibility does not block it: the council weighs that.
     """
     if owed:
         return "rerun"

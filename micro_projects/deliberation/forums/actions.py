@@ -156,7 +156,9 @@ def new_participant(
     by: Actor | None = None,
     flush: bool = True,
 ) -> ForumParticipant:
-    """Add and return a forum participant in state ``asked``. Pass ``flush=False`` to insert several in one batch."""
+    """Add and return a forum participant who is awaiting confirmation: a resident (`person_id`) or a guest invited
+    by `name`. Pass ``flush=False`` to insert several in one batch.
+    """
     row = ForumParticipant(
         forum_id=forum.id,
         person_id=person_id,

@@ -72,9 +72,10 @@ def frozen(forum: Forum) -> Frozen:
 def prepare(
     by: Actor, forum: Forum, source: str, due_at: datetime, now: datetime, ahead: Frozen | None = None
 ) -> Lot:
-    """Set up and return a forum's random draw: publish its strata and quotas and name the future public number.
+    """Set up and return the random draw of a forum's participants: publish its strata and quotas, and where
+    (`source`) and when (`due_at`) its public seed number will appear.
 
-    `ahead` is a `frozen` snapshot made before the transaction; it is rebuilt if the roll has changed.
+    `ahead` is a snapshot of the roll made before the transaction; it is rebuilt if the roll has changed.
     """
     permit(by, "forum.prepare_draw", forum.place_id, forum.path)
     require(forum.chosen == "lot", refusals.NOT_LOT)
@@ -117,7 +118,9 @@ def _cell(one: queries.Listed, dimensions: Sequence[str]) -> Cell:
 
 
 def _shown(cells: Mapping[str, Cell], dimensions: Sequence[str]) -> list[dict[str, Any]]:
-    """Return the strata with their sorted codes, as facts for the public log."""
+    """Return the strata of a forum's random draw, each with its categories and its residents' sorted pseudonymous
+    codes, for the public log.
+    """
     codes: dict[Cell, list[str]] = defaultdict(list)
     for code in sorted(cells):
         codes[cells[code]].append(code)
@@ -125,7 +128,9 @@ def _shown(cells: Mapping[str, Cell], dimensions: Sequence[str]) -> list[dict[st
 
 
 def quota_facts(quota: Quota) -> dict[str, Any]:
-    """Return a quota as facts for the public log."""
+    """Return a quota of a forum's stratified draw (dimension, category, minimum and maximum seats) as data for the
+    public log.
+    """
     return {
         "at_least": quota.least,
         "at_most": quota.most,
@@ -199,10 +204,10 @@ def lineup(forum: Forum) -> Lineup | None:
 def replace(
     by: Actor, forum: Forum, gone: ForumParticipant, because: str, now: datetime, ahead: Lineup | None = None
 ) -> None:
-    """Invite the next person in draw order who fits the quotas, in place of `gone`, and publish it for
-    verification.
+    """Replace the forum invitee `gone` with the next person in draw order who fits the quotas, if any, and publish
+    the change for verification.
 
-    `ahead` is a `lineup` loaded before the transaction.
+    `ahead` is the draw's order and quotas, if loaded before the transaction.
     """
     fixed = ahead or lineup(forum)
     assert forum.lot_id is not None

@@ -37,10 +37,11 @@ class Picked(NamedTuple):
 
 
 def merged(cells: Mapping[str, Cell]) -> dict[str, Cell]:
-    """Return each code's cell after merging, so that no cell has under `SMALLEST_CELL` people unless the total
-    does.
+    """Merge the small strata of a random draw so that none has under five people (unless the total does), and
+    return each candidate code's resulting stratum.
 
-    A small cell's dimensions are replaced by `OTHER`, last first. Any remainder absorbs the smallest other cell.
+    A small stratum's categories are replaced by ``other``, last dimension first. Any remainder absorbs the smallest
+    other stratum.
     """
     now = dict(cells)
     for at in reversed(range(len(next(iter(now.values()), ())))):
@@ -62,7 +63,9 @@ def merged(cells: Mapping[str, Cell]) -> dict[str, Cell]:
 
 
 def quotas(cells: Mapping[str, Cell], dimensions: Sequence[str], seats: int) -> tuple[Quota, ...]:
-    """Return each category's quota: its population share of `seats`, rounded down and up."""
+    """Return the seat quotas of a stratified random draw: for each category of each dimension (such as an age
+    band), its population share of `seats`, rounded down and up. `cells` maps candidates to their categories.
+    """
     found, sizes = [], Counter(cells.values())
     for at, by in enumerate(dimensions):
         counts: Counter[str] = Counter()
@@ -81,10 +84,10 @@ def pick(
     limits: Sequence[Quota],
     seats: int,
 ) -> Picked:
-    """Select up to `seats` codes in draw order within the quotas' maximums, then swap people in to meet the
-    minimums.
+    """Select up to `seats` candidates of a stratified random draw; return the chosen codes and any unmet quotas.
 
-    Those drawn latest give way first.
+    Candidates are taken in draw `order` within the quotas' maximums, then others are swapped in to meet the
+    minimums. Those drawn latest give way first.
     """
     chosen: list[str] = []
     full: set[Cell] = set()
@@ -116,9 +119,10 @@ def replacement(
     kept: Sequence[str],
     asked: Iterable[str],
 ) -> str | None:
-    """Return the first code in draw order that was not yet asked and fits the quotas beside `kept`, or None.
+    """Return the code of the candidate who replaces a dropout in a stratified random draw: the first in draw
+    `order` not yet `asked` who fits the quotas beside those `kept`, or None.
 
-    Prefers a code from a category that is below its minimum.
+    Prefers a candidate from a category that is below its minimum.
     """
     known = set(asked) | set(kept)
     # one sample per cell is enough
@@ -147,8 +151,8 @@ def _with(
     limits: Sequence[Quota],
     seats: int,
 ) -> list[str]:
-    """Return `chosen` with `code` added to a free seat or replacing the last-drawn person who can be spared, if
-    possible.
+    """Return the candidates `chosen` in a stratified draw with the candidate `code` added to a free seat or
+    replacing the last-drawn person who can be spared; unchanged if neither is possible.
 
     A swap must reduce the total quota shortfall without increasing any single one.
     """
@@ -171,7 +175,9 @@ def _fits(
     dimensions: Sequence[str],
     limits: Sequence[Quota],
 ) -> bool:
-    """Return whether `code` can be added to `chosen` without exceeding any quota's maximum."""
+    """Return whether the candidate `code` can join those `chosen` in a stratified random draw without exceeding any
+    quota's maximum.
+    """
     return all(
         _count(chosen, cells, at, quota.category) < quota.most
         for quota in limits
@@ -195,5 +201,7 @@ def _unmet(
 def _missing(
     chosen: Sequence[str], cells: Mapping[str, Cell], dimensions: Sequence[str], limits: Sequence[Quota]
 ) -> list[int]:
-    """Return, for each quota, how far `chosen` falls short of its minimum."""
+    """Return, for each quota of a stratified random draw, how many seats the `chosen` candidates fall short of its
+    minimum.
+    """
     return [max(0, q.least - _count(chosen, cells, dimensions.index(q.by), q.category)) for q in limits]

@@ -40,7 +40,9 @@ def forgotten(now: datetime) -> Iterator[Due]:
 
 
 def end(due: Due, now: datetime) -> None:
-    """Conclude or cancel the abandoned forum named by `due`."""
+    """End the forum named by `due`, which is still unfinished a day after its start: conclude it if it was opened,
+    otherwise cancel it.
+    """
     actions.forgotten(CLOCK_ACTOR, db.session.get_one(Forum, int(due.key)), now)
 
 
@@ -52,13 +54,15 @@ def silent(now: datetime) -> Iterator[Due]:
 
 
 def _lineup(due: Due) -> draw_actions.Lineup | None:
-    """Load the draw line-up of the forum that the job's participant belongs to, or None if it has none."""
+    """Preload the draw order, strata and quotas of the forum whose unresponsive invitee is named by `due`; None if
+    it has not been drawn.
+    """
     row = db.session.get_one(ForumParticipant, int(due.key))
     return draw_actions.lineup(db.session.get_one(Forum, row.forum_id))
 
 
 def pass_on(due: Due, now: datetime, ahead: draw_actions.Lineup | None = None) -> None:
-    """Drop the unresponsive invitee named by `due` and invite the next in draw order."""
+    """Drop the forum invitee named by `due`, who did not reply in time, and invite the next in draw order."""
     row = db.session.get_one(ForumParticipant, int(due.key))
     require_due(db.session.get_one(Forum, row.forum_id).state == "drawing")
     part_actions.silent(CLOCK_ACTOR, row, now, ahead)

@@ -51,7 +51,9 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
 
 
 def lineup_for(by: Actor, forum: Forum) -> draw_actions.Lineup | None:
-    """Preload the draw's lineup to pass to `reply` as `ahead`; None unless `by` could trigger a replacement."""
+    """Load a forum's draw order and quotas before the write transaction, for replacing an invitee who declines;
+    None unless `by` could trigger such a replacement.
+    """
     if forum.state != "drawing":
         return None
     can = by.holds(frozenset({"worker"}), forum.path) or queries.of_person(forum.id, by.id) is not None

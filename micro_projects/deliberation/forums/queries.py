@@ -215,9 +215,9 @@ class Asked(NamedTuple):
 
 
 def asked(forum_id: int) -> list[Asked]:
-    """Return the person id, draw code and state of each participant, in list order.
+    """Return the person id, draw code and state of each of a forum's participants, in list order.
 
-    Cheaper than `numbered` because it skips the redaction lookups, so it suits write transactions.
+    It skips names and redaction lookups, so it is cheap enough for write transactions.
     """
     return [Asked(*row) for row in db.session.execute(*_asked(forum_id))]
 
@@ -230,7 +230,7 @@ def _asked(forum_id: int) -> Select[int | None, str, str]:
 
 
 def came(rows: Iterable[Participant | Numbered]) -> int:
-    """Count the distinct participants who checked in; a person with several rows counts once."""
+    """Count the distinct forum participants who checked in; a person with several rows counts once."""
     return len({one.row.person_id or -one.row.id for one in rows if one.row.came_at is not None})
 
 
@@ -286,7 +286,9 @@ def population(place_id: int) -> list[Listed]:
 
 
 def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
-    """Return the published stratum of each code in a forum's random draw."""
+    """Map each resident's pseudonymous code in a forum's random draw to their published stratum: a tuple of
+    categories, such as grid and age band.
+    """
     found: dict[str, tuple[str, ...]] = {}
     for row in db.session.scalars(select(ForumCell).where(ForumCell.forum_id == forum_id)):
         found |= dict.fromkeys([row.code, *row.others.split()], tuple(row.cell.split("|")))

@@ -113,7 +113,10 @@ def say(
 def _add(
     conversation: Conversation, number: int, words: str, author: int, seed: bool, now: datetime
 ) -> Statement:
-    """Store and return a new statement in a conversation; raises `Refused` if it contains personal numbers."""
+    """Store and return a new statement in a viewpoint survey; `seed` marks an initial one.
+
+    Raises `Refused` if it contains personal numbers, such as a phone number.
+    """
     pii.require_no_personal_numbers(words)
     row = Statement(
         conversation_id=conversation.id,
@@ -163,7 +166,9 @@ def _answer(
     answers: Mapping[int, str],
     now: datetime,
 ) -> None:
-    """Record a resident's answers, keyed by statement number, adding them as a participant the first time."""
+    """Record a resident's answers to a viewpoint survey's statements, keyed by statement number, adding them as a
+    participant the first time. Raises `Refused` unless the survey is open and the answers are valid.
+    """
     _require_open(conversation, now)
     require(set(answers.values()) <= set(rules.VALUES), rules.UNKNOWN_ANSWER)
     ids = queries.ids_of(conversation.id, list(answers))
@@ -186,7 +191,9 @@ def _answer(
 
 
 def _set(conversation: Conversation, entry_id: int, given: Mapping[int, int]) -> int:
-    """Store answers keyed by statement id and update the counters; return how many were new rather than changed."""
+    """Store a resident's survey answers (1 agree, -1 disagree, 0 pass), keyed by statement id, and update the
+    counters; return how many were new rather than changed.
+    """
     kept = queries.stances_on(list(given), entry_id)
     turned: defaultdict[tuple[int | None, int], list[int]] = defaultdict(list)
     for statement_id, value in given.items():
@@ -210,7 +217,7 @@ def _set(conversation: Conversation, entry_id: int, given: Mapping[int, int]) ->
 
 
 def _require_open(conversation: Conversation, now: datetime) -> None:
-    """Raise `Refused` unless the conversation is open at `now`."""
+    """Raise `Refused` unless the viewpoint survey is open for answers at `now`."""
     open_now = rules.open_now(conversation.state, conversation.opens_at, conversation.closes_at, now)
     require(open_now, rules.NOT_OPEN)
 

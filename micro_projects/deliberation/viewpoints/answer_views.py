@@ -58,7 +58,9 @@ def answering(code: str) -> Any:
 
 
 def _skipped() -> list[int]:
-    """Return the most recently skipped statement numbers, from the request's `skip` parameter."""
+    """Return the numbers of the survey statements that the user most recently skipped, from the request's `skip`
+    parameter.
+    """
     typed = request.values.get("skip", "", type=str)[:400].split(",")
     return [n for one in typed if (n := parse_integer(one))][-MOST_SKIPPED:]
 
@@ -90,7 +92,7 @@ def say(code: str) -> Any:
     form = StatementForm()
 
     def do(at: datetime) -> None:
-        """Add the submitted statement to the conversation."""
+        """Add the submitted statement to the viewpoint survey."""
         c = queries.conversation(code)
         entry = resident(form.resident.data, c.place_id)
         actions.say(get_actor(), c, form.text.data, at, entry=entry)
@@ -162,7 +164,7 @@ def counter_post(code: str) -> Any:
 
 
 def _ticked() -> dict[int, str]:
-    """Return the submitted answers keyed by statement number, omitting those left blank."""
+    """Return the survey answers submitted in the form, keyed by statement number, omitting those left blank."""
     fields = {name.removeprefix("statement-"): value for name, value in request.form.items() if value}
     return {number: value for name, value in fields.items() if (number := parse_integer(name))}
 

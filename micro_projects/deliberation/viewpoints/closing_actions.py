@@ -67,7 +67,9 @@ def keep_groups(
 
 
 def _note_clusters(conversation_id: int, clusters: Mapping[int, int | None]) -> None:
-    """Store each participant's group, in batched updates that skip unchanged rows."""
+    """Store each survey participant's opinion group (`clusters`, keyed by roll entry id), in batched updates that
+    skip unchanged rows.
+    """
     for cluster in set(clusters.values()):
         entries = [entry for entry, theirs in clusters.items() if theirs == cluster]
         for start in range(0, len(entries), _KEYS):
@@ -93,10 +95,10 @@ def _keep(conversation_id: int, version: int, found: Result, now: datetime) -> N
 
 
 def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -> None:
-    """Close a survey whose period is over, storing its final groups `found`.
+    """Close a viewpoint survey whose period is over, storing its final opinion groups `found`.
 
-    A small survey is anonymised and published at once. For a large one the scheduler continues with `cut_some` and
-    `disclose_closed`.
+    A small survey is anonymised and published at once; for a large one the scheduler does that afterwards, in
+    batches.
     """
     permit(by, "conversation.close", conversation.place_id, conversation.path)
     require(now >= conversation.closes_at, rules.NOT_OPEN)
@@ -110,8 +112,8 @@ def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -
 
 
 def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime) -> None:
-    """Publish an anonymised survey's counts with `answers_hash`, its `commitment`, and notify the person who opened
-    it.
+    """Publish a closed survey's aggregate result with `answers_hash`, the hash of its anonymised answers, and
+    notify the person who opened it.
     """
     found = results.read(db.session.get_one(OpinionResult, conversation.id).content)
     sentence = TOO_FEW if rules.missing(conversation.participants) else CLOSED

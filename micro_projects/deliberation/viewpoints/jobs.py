@@ -27,7 +27,9 @@ def changed(now: datetime) -> Iterator[Due]:
 
 
 def find(due: Due) -> Found:
-    """Compute the opinion groups of the survey named by `due`. Runs before the write lock is taken."""
+    """Compute the opinion groups of the survey named by `due`, leaving out its latest participants for privacy;
+    return (version of the answers, result, group by roll entry id). Runs before the write lock is taken.
+    """
     conversation = int(due.key.partition(":")[0])
     version = group_queries.version(conversation)  # read first: later answers only make the job due again
     answers = group_queries.but_the_last(conversation, rules.MORE)
@@ -41,7 +43,9 @@ def find(due: Due) -> Found:
 
 
 def keep(due: Due, now: datetime, found: Found) -> None:
-    """Store the opinion groups that `find` computed for the survey named by `due`."""
+    """Store the precomputed opinion groups `found` (version of the answers, result, group by roll entry) for the
+    survey named by `due`.
+    """
     conversation = queries.by_id(int(due.key.partition(":")[0]))
     closing_actions.keep_groups(CLOCK_ACTOR, conversation, *found, now)
 

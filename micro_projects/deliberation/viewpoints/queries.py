@@ -29,7 +29,7 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def _by_code(code: str) -> ColumnElement[bool]:
-    """Return the SQL condition that selects the conversation with this code."""
+    """Return the SQL condition that selects the viewpoint survey with this code."""
     return and_(SubjectRow.kind == "conversation", SubjectRow.code == code)
 
 
@@ -205,7 +205,9 @@ def waiting_for(entries: Sequence[int], now: datetime) -> list[tuple[Conversatio
 
 @built_once
 def _waiting_for(entries: Sequence[int], now: datetime) -> Executable:
-    """Build the query for conversations open to the given roll entries, and whether each has been answered."""
+    """Build the query for viewpoint surveys now open to the given roll entries, and whether the entry has taken
+    part in each.
+    """
     query = (
         select(Conversation, Participant.answers.is_not(None))
         .join(SubjectRow, SubjectRow.id == Conversation.id)

@@ -57,7 +57,7 @@ def opening_post(place: str) -> Any:
     form, community = ConversationForm(), places.place(place)
 
     def do(at: datetime) -> str:
-        """Open the conversation described in the form and return its code."""
+        """Open the viewpoint survey described in the form and return its code."""
         about = proposals.by_code(form.proposal.data) if form.proposal.data else None
         seeds = [seed for seed in (form.seeds.data or "").split("\n") if seed.strip()]
         asked = (
@@ -83,7 +83,7 @@ def period(opens_on: Any, closes_on: Any, at: datetime) -> tuple[datetime, datet
 
 
 def _opening_page(place: str, form: ConversationForm, extra: Any = ()) -> str:
-    """Render the form for opening a conversation; raises `Refused` without permission."""
+    """Render the form for opening a viewpoint survey; raises `Refused` without permission."""
     community = places.place(place)
     require(may(get_actor(), "conversation.open", community.id, community.path), NOT_ALLOWED)
     return render_template("deliberation/viewpoints/new.html", place=community, form=form, extra=list(extra))

@@ -117,7 +117,7 @@ def member_ids(committee_id: int) -> set[int]:
 
 
 def purposes(committee_id: int) -> set[str]:
-    """Return the kinds of motion that a committee may decide."""
+    """Return the kinds of motion that the council's standing committee with this id may decide."""
     query = select(CommitteePurpose.purpose).where(CommitteePurpose.committee_id == committee_id)
     return set(db.session.scalars(query))
 
@@ -136,7 +136,9 @@ def unreported(place_id: int) -> Sequence[CouncilSession]:
 
 
 def _decides() -> ColumnElement[bool]:
-    """Build the SQL condition that a motion decided its agenda item, or a part of it."""
+    """Build the SQL condition that a motion disposed of its agenda item, or part of it: a main, defer or refer
+    motion that ended in a decision, a referral or being voided.
+    """
     ended = Motion.state.in_(("carried", "lost", "to_office", "granted", "denied", "voided"))
     return Motion.kind.in_(("main", "defer", "refer")) & ended
 

@@ -88,7 +88,9 @@ def sessions_page(community: Place, form: Topic | None = None, extra: list[str] 
 
 
 def _of(by: str, form: Topic) -> Topic:
-    """Prefix the form's field ids with `by` and return it, because the page has two such forms."""
+    """Prefix a petition form's field ids with `by` (members or residents) and return the form, because the page has
+    one for each.
+    """
     for field in (form.topic, form.entry):
         field.id = field.label.field_id = f"{by}-{field.name}"
     return form

@@ -23,11 +23,11 @@ def key_of(purpose: str, code: str) -> str:
 def chosen(
     waiting: Sequence[tuple[str, str]], order: Mapping[str, int], left_out: Mapping[str, str]
 ) -> tuple[list[int], list[int]]:
-    """Return two lists of indexes into `waiting`: the (purpose, code) pairs on the agenda, in order, and those left
-    out.
+    """Order a council agenda: return (indexes of the included entries in agenda order, indexes of those left out)
+    for the (purpose, code) pairs in `waiting`.
 
-    `order` and `left_out` are keyed by `key_of`; entries without a position come last, in their original order.
-    Raises `Refused` if an entry is left out without a reason or may not be left out.
+    `order` (positions) and `left_out` (reasons) are keyed by ``purpose:code``; entries without a position come
+    last. Raises `Refused` if an entry is left out without a reason or may not be left out.
     """
     on, out = [], []
     for n, (purpose, code) in enumerate(waiting):

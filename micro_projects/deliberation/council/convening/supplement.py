@@ -47,7 +47,8 @@ def may_add(session: CouncilSession, now: datetime) -> bool:
 def supplement(
     by: Actor, session: CouncilSession, keys: Iterable[str], topics: Sequence[str], now: datetime
 ) -> list[AgendaItem]:
-    """Add due motions (by `rules.key_of` key) and free topics to an agenda, and return the new items.
+    """Add pending motions (`keys`, each ``purpose:code``) and free topics to a council session's agenda, and return
+    the new items.
 
     Notifies members and publishes the addition. Raises `Refused` if the notice would be too short or there is
     nothing to add.

@@ -140,7 +140,9 @@ def convene_post(place: str) -> Any:
 
 
 def _order() -> dict[str, int]:
-    """Return the submitted agenda position of each motion, by key; raises `Refused` if one is not a number."""
+    """Return the agenda position submitted for each motion, keyed by ``purpose:code``; raises `Refused` if one is
+    not a number.
+    """
     return {
         name.removeprefix(NUMBER): require_found(as_typed(typed), refusals.ORDER_UNREAD, typed=typed[:20])
         for name, typed in request.form.items()

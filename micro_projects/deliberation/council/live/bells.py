@@ -72,7 +72,9 @@ def _place(code: str) -> int:
 
 
 def bells() -> Bells:
-    """Return this process's `Bells`, opening it on first use."""
+    """Return this process's handle on the shared memory that signals council session changes between web workers,
+    opening it on first use.
+    """
     made = current_app.extensions.get("session_bells")
     if made is None:
         made = Bells(current_app.extensions["settings"].home / FILE)
@@ -95,5 +97,5 @@ def _ring(session: Session) -> None:
 
 @event.listens_for(db.session, "after_rollback")
 def _forget(session: Session) -> None:
-    """Discard the change signals queued on this database session."""
+    """Discard the pending "council session changed" signals after a database rollback."""
     session.info.pop(_PENDING, None)

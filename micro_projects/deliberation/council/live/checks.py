@@ -21,7 +21,9 @@ CHECK = "sessions as seen"
 
 
 def seen() -> Iterator[Finding]:
-    """Yield a finding for each session with no stored live state, or running with one that differs from its rows."""
+    """Yield an integrity finding for each council session whose stored live-view JSON is missing or, while it runs,
+    differs from a fresh computation.
+    """
     for session in live_queries.unseen():
         yield Finding(CHECK, f"session {session.code}: nothing is kept for those who watch")
     running = select(CouncilSession).where(CouncilSession.state.in_(("checking_in", "open")))

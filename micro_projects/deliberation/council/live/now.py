@@ -39,7 +39,9 @@ def in_session(action: Callable[P, T]) -> Callable[P, T]:
 
     @wraps(action)
     def acted(*args: P.args, **kwargs: P.kwargs) -> T:
-        """Run the command, then update the session's live state unless it is part of a batch of commands."""
+        """Run the wrapped council command, then update the session's quorum, speeches and live view, unless a batch
+        of commands defers that to its end.
+        """
         result = action(*args, **kwargs)
         if not _together.get():
             bound = signature.bind(*args, **kwargs).arguments
@@ -51,7 +53,9 @@ def in_session(action: Callable[P, T]) -> Callable[P, T]:
 
 @contextmanager
 def together(by: Actor, session: CouncilSession, now: datetime) -> Iterator[None]:
-    """Batch several `in_session` commands, such as four members leaving, and call `settle` only once, at the end."""
+    """Group several commands on a council session, such as four members leaving, so that its quorum, speeches and
+    live view are updated only once, at the end.
+    """
     before = _together.set(True)
     try:
         yield

@@ -37,11 +37,10 @@ def _watched(template: str, code: str) -> str:
 @bp.get("/sessions/<code>/state")
 @allow("session.read")
 def state(code: str) -> Any:
-    """Return a session's public state as JSON, for pages that poll every second.
+    """Return a council session's public state as JSON, for pages that poll every second.
 
-    Responds 304 from memory if the client's ETag is current, without loading the signed-in user. A `view` argument
-    of ``wall`` or ``phone`` adds that view's rendered HTML; the seat and chair pages omit it and only detect
-    changes.
+    Responds 304 from memory if the client's ETag is current, without loading the signed-in user. A `view` query
+    argument of ``wall`` or ``phone`` adds that view's rendered HTML.
     """
     seen, view = live_watch.newest(code), request.args.get("view", "")
     tag = seen.tag_shown

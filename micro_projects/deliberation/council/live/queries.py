@@ -35,7 +35,7 @@ def _running_in(place_id: int) -> Select[CouncilSession]:
 
 
 def unseen() -> Sequence[CouncilSession]:
-    """Return the sessions that have no stored live state."""
+    """Return the council sessions that have no stored JSON snapshot for their live view."""
     seen = select(SessionLive.session_id)
     query = select(CouncilSession).where(CouncilSession.id.not_in(seen))
     return db.session.scalars(query.order_by(CouncilSession.id)).all()

@@ -50,7 +50,7 @@ def recall_until(hall: SessionState) -> datetime | None:
 
 
 def _last(hall: SessionState) -> int | None:
-    """Return the number of the most recently decided item, or None.
+    """Return the number of the council session's most recently decided agenda item, or None.
 
     Its result is displayed until the next item opens.
     """

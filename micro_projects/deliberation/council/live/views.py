@@ -98,8 +98,8 @@ def seat_page(code: str, move: Move | None = None, extra: list[str] | None = Non
 
 
 def again(code: str, own: bool, form: Form) -> Page:
-    """Return a callback that redisplays the seat page (if `own`) or the chair's page with a form's errors at the
-    top.
+    """Return a callback that redisplays a council session's page with a form's errors at the top: the member's own
+    page if `own`, otherwise the chair's.
     """
     page = seat_page if own else chair_page
     return lambda refused: page(code, extra=format_refusal_lines(refused) or said_wrong(form))
@@ -148,10 +148,10 @@ def _require_seen(seen: Iterable[tuple[str, ...]], known: Mapping[str, tuple[int
 
 
 def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
-    """Return the selected members' person ids, and whether they default to the current user.
+    """Return (person ids of the council members selected in the form, False), or ([the current user's id], True) if
+    a member submits a form without a member picker.
 
-    The default applies when a council member submits a form without a member picker. Otherwise an empty selection
-    raises `Refused` (422).
+    Any other empty selection raises `Refused` (422).
     """
     people = ticked()
     own = "picks" not in request.form and get_actor().holds(frozenset({"council_member"}), session.path)

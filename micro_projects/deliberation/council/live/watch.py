@@ -53,17 +53,21 @@ class Seen:
     """Rendered HTML, cached by view and language."""
 
     def __post_init__(self) -> None:
+        """Parse a council session's live-state JSON and derive its ETag from the version and a hash of the text."""
         self.state = json.loads(self.text)
         # Include a hash of the state: version numbers can repeat after a backup is restored.
         self.tag = f"{self.version}-{hashlib.sha256(self.text.encode()).hexdigest()[:8]}"
 
     @property
     def tag_shown(self) -> str:
-        """The ETag of this state in the request's language."""
+        """The ETag of this snapshot of a council session's live state, suffixed with the request's language."""
         return f"{self.tag}-{language()}"
 
     def html(self, view: str) -> Markup:
-        """Return the cached HTML fragment of `view` in the request's language, which all viewers share."""
+        """Render a council session's live state for `view` (``wall`` or ``phone``).
+
+        The HTML is cached per language and shared by all viewers.
+        """
         key = (view, language())
         if key not in self.drawn:
             template = current_app.jinja_env.get_template(VIEWS[view])
@@ -115,14 +119,16 @@ class Watch:
                     self._asking.pop(code, None)
 
     def _fresh(self, code: str) -> Seen | None:
-        """Return a session's cached state, or None if it is missing, expired or signalled as changed."""
+        """Return a council session's cached live state, or None if it is missing, expired or signalled as changed."""
         known = self._known.get(code)
         if known is None or known.mark is None or time.monotonic() - known.asked >= TRUSTED:
             return None
         return known if known.mark == self._bells.mark(code) else None
 
     def _ask(self, code: str) -> Seen:
-        """Load a session's state from the database, cache it and return it, evicting the oldest entries."""
+        """Load a council session's live state from the database, cache it and return it, evicting the oldest
+        entries.
+        """
         mark, at = (
             self._bells.mark(code),
             time.monotonic(),

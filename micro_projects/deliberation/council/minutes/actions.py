@@ -135,7 +135,9 @@ def _prepare(
     due_at: datetime,
     now: datetime,
 ) -> Lot:
-    """Create and return the random draw of signers, limited to current members if enough of `people` still are."""
+    """Create and return the random draw of members who will sign the minutes, from `people` (only those still in
+    office, if enough are). `source` and `due_at` say where and when its public seed number appears.
+    """
     sitting = {m.person_id for m in queries.members(session.place_id, now.astimezone(ZONE).date())}
     able = [one for one in people if one in sitting]
     among = able if len(able) >= rules.SIGNERS else people
@@ -145,7 +147,8 @@ def _prepare(
 
 
 def enter_number(by: Actor, session: CouncilSession, number: str, now: datetime) -> bool:
-    """Enter the public number for the draw of signers; return True if this entry completed the draw.
+    """Enter the public number that seeds the random draw of the minutes' signers; return True if this entry
+    completed the draw.
 
     The draw runs once a second person enters the same number.
     """
@@ -291,7 +294,8 @@ def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
 def _stand_if_signed(
     by: Actor, session: CouncilSession, minutes: Minutes, text_hash: bytes, act: str, now: datetime
 ) -> bool:
-    """Finalise the minutes if all signers have signed `text_hash`, and return whether they were finalised.
+    """Finalise the minutes with the state transition `act` if all signers have signed `text_hash`, and return
+    whether they were finalised.
 
     If only a chair who has left office is missing, they are finalised with a reservation.
     """
@@ -340,8 +344,8 @@ def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
 
 
 def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: datetime) -> None:
-    """Finalise the minutes: publish them in full, notify attendees and emit `minutes_finalized`, which D2 waits
-    for.
+    """Finalise a session's minutes with the state transition `act`: publish them in full, notify attendees and emit
+    `minutes_finalized`, which the public notice of the deliberation waits for.
     """
     minutes.stood_at = now
     hall = halls.load_session_state(session)

@@ -32,7 +32,10 @@ def items(record: Record) -> Iterator[list[Sentence]]:
 
 
 def _why_put_off(hall: SessionState, item: AgendaItem, motions: list[Motion], talked: list[Sentence]) -> str:
-    """Return the message id that explains why an agenda item was postponed."""
+    """Return the message id of the sentence in the minutes that explains why an agenda item was postponed.
+
+    `talked` holds the sentences on its discussion.
+    """
     if hall.overtaken(item):
         return words.OVERTAKEN
     if any(m.state == "lapsed" and m.reason == rules.REPLACED for m in motions):
@@ -98,12 +101,16 @@ def _discussion(record: Record, item: AgendaItem) -> list[Sentence]:
 
 
 def _in_turn(speech: Speech) -> bool:
-    """Return whether this is an ordinary speech, neither ruled out of order nor summarised for the minutes."""
+    """Return whether this is an ordinary speech: no point of order, not given the floor out of turn, and without a
+    summary for the minutes.
+    """
     return speech.kind == "speech" and not speech.out_of_order_reason and not speech.said
 
 
 def _unusual(hall: SessionState, speech: Speech) -> Iterator[Sentence]:
-    """Yield the sentences for a speech that was ruled out of order, was summarised or raised a point of order."""
+    """Yield the minutes' sentences for a speech that was given the floor out of turn, was summarised or raised a
+    point of order.
+    """
     name = _name(hall, speech)
     if speech.out_of_order_reason:
         yield build_message(words.OUT_OF_ORDER, name=name, reason=_unstopped(speech.out_of_order_reason))

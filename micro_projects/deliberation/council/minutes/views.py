@@ -84,12 +84,17 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
 
 
 def _accepted(corrections: list[queries.Correction]) -> int:
-    """Count the accepted corrections. This serves as the signed text's version, since nothing else changes it."""
+    """Count the accepted corrections to the minutes.
+
+    This serves as the signed text's version, since nothing else changes it.
+    """
     return sum(one.row.state == "accepted" for one in corrections)
 
 
 def _editing(paragraphs: int, form: Suggest) -> int:
-    """Return the number of the paragraph being corrected, from the submitted form or the query string; 0 if none."""
+    """Return the number of the minutes' paragraph being corrected, from the submitted form or the query string; 0
+    if none or out of range.
+    """
     typed = request.args.get("paragraph", "")
     asked = form.paragraph.data or (
         int(typed) if typed.isascii() and typed.isdigit() and len(typed) < 4 else 0
@@ -105,7 +110,7 @@ def _done(code: str) -> Any:
 @bp.post("/sessions/<code>/lot")
 @allow("minutes.name_lot")
 def name_lot(code: str) -> Any:
-    """Announce the source and time of the public number that will seed the draw of signers."""
+    """Announce the source and time of the public number that will seed the random draw of the minutes' signers."""
     session, form = queries.session(code), NameLot()
     return handle_form(
         form,
@@ -118,7 +123,10 @@ def name_lot(code: str) -> Any:
 @bp.post("/sessions/<code>/lot-number")
 @allow("minutes.enter_number")
 def enter_number(code: str) -> Any:
-    """Enter the public number for the draw of signers. A second person's matching entry runs the draw."""
+    """Enter the public number that seeds the random draw of the minutes' signers.
+
+    A second person's matching entry runs the draw.
+    """
     session, form = queries.session(code), Number()
     return handle_form(
         form,

@@ -209,7 +209,9 @@ def new_motion(
     target_id: int | None = None,
     part: str = "",
 ) -> Motion:
-    """Insert and return a motion with the next number and a hash of its Chinese text, also adding it to `hall`."""
+    """Insert and return a council motion with the next number and a hash of its Chinese text, also adding it to the
+    loaded session state `hall`. `text` is a message id and `facts` its JSON arguments.
+    """
     zh = format_message(text, json.loads(facts), "zh")
     motion = Motion(
         session_id=session.id,

@@ -26,7 +26,9 @@ Waiting = tuple[CouncilSession, AgendaItem, Motion, bool]
 
 
 def reviewed() -> ScalarSelect[int | None]:
-    """Build a subquery for the id of the person whose decision the enclosing query's `AgendaItem` reviews."""
+    """Build a subquery for the id of the officer whose decision, such as screening out a proposal, is under review
+    in the enclosing query's agenda item.
+    """
     act = case({purpose: act for purpose, (act, _) in REVIEWS.items()}, value=AgendaItem.purpose)
     query = select(JournalEntry.person_id).where(
         JournalEntry.subject_id == AgendaItem.subject_id,
@@ -37,11 +39,11 @@ def reviewed() -> ScalarSelect[int | None]:
 
 
 def barred_choices(by: Actor, motion_ids: Collection[int], now: datetime) -> dict[int, str]:
-    """Return the choice that `by` may not make on each referred motion, keyed by motion id; unrestricted ones are
-    omitted.
+    """Return, by motion id, the choice that the officer `by` may not make on motions the council referred to the
+    sub-district; unrestricted ones are omitted.
 
-    The value is `EITHER` for a conflict of interest. Otherwise it is the choice that would confirm their own
-    earlier decision, barred while another officer can decide.
+    The value is ``either`` for a conflict of interest. Otherwise it is the choice (``grant`` or ``deny``) that
+    would confirm their own earlier decision, barred while another officer can decide.
     """
     query = select(CouncilSession, AgendaItem, Motion, reviewed()).select_from(Motion)
     query = query.join(AgendaItem, AgendaItem.id == Motion.item_id)
@@ -55,7 +57,9 @@ def barred_choices(by: Actor, motion_ids: Collection[int], now: datetime) -> dic
 
 
 def _barred(by: Actor, waiting: Sequence[Waiting], now: datetime) -> dict[int, str]:
-    """Compute `barred_choices` for one community's motions, loading its officers and due motions only once."""
+    """Return, by motion id, the choice that the officer `by` may not make on one community's referred motions:
+    ``either`` on a conflict of interest, or the one that would confirm their own earlier decision.
+    """
     session, items = waiting[0][0], [item for _, item, _, _ in waiting]
     officers = people.holders(session.path, now, ("officer",)) if any(own for *_, own in waiting) else ()
     others = {one.person_id for one in officers} - {by.id}

@@ -43,8 +43,8 @@ def call_vote(
     *,
     ends: bool = True,
 ) -> str:
-    """Start the vote on a seconded motion, in one of `vote_rules.FORMS`, and return ``voting`` or what happened
-    instead.
+    """Start the council's vote (open, roll call or secret) on a seconded motion, and return ``voting`` or what
+    happened instead.
 
     Other results: ``adjourned`` (the session lost its quorum), ``put_off`` (the subject changed or ended), and
     ``to_residents``, ``to_office`` or ``to_council`` (fewer than five members may decide). Raises `Refused` if only
@@ -266,7 +266,10 @@ def _require_heard(hall: SessionState, motion: Motion, majority: Fraction, now: 
 
 
 def _counted(hall: SessionState, motion: Motion) -> Counter[str]:
-    """Return the number of votes per choice. For a secret vote this irreversibly opens the ballots."""
+    """Return the number of votes per choice on a motion.
+
+    For a secret vote this irreversibly opens the ballots; an unfinished roll call raises `Refused`.
+    """
     if motion.form == "secret":
         return secret_actions.open_ballots(hall, motion)
     if motion.form == "roll_call":

@@ -91,8 +91,10 @@ def leave_overtaken(by: Actor, hall: SessionState, item: AgendaItem, now: dateti
 
 
 def take_effect(by: Actor, hall: SessionState, item: AgendaItem, motion: Motion, now: datetime) -> None:
-    """Apply a declared result: settle a recusal, amend or table, and decide the item once no main motion is
-    pending.
+    """Apply a motion's declared result: settle a recusal, amend the text or postpone the agenda item.
+
+    Once the item is decided, its other motions lapse and the decision is applied to its subject, such as a
+    proposal.
     """
     carried = motion.state == "carried"
     if motion.kind == "recuse":

@@ -39,8 +39,8 @@ def part_key(part: str) -> tuple[int, ...]:
 
 
 def rank(kind: str, part: str) -> tuple[int, tuple[int, ...], int]:
-    """Return a motion's sort key in voting order: recuse, table, defer or refer, then each part after its
-    amendments.
+    """Return a motion's sort key in voting order: recuse, table, defer or refer, then main motions, each after its
+    amendments. `part` numbers the pieces of a divided motion, such as ``2.1``.
     """
     if kind in _FIRST:
         return _FIRST[kind], (), 0

@@ -121,8 +121,8 @@ def _asked(session: CouncilSession, items: Sequence[AgendaItem]) -> dict[AgendaI
 
 
 def distances(session: CouncilSession, subject_ids: Sequence[int]) -> dict[int, int]:
-    """Return the recusal distance in metres for each subject id, from its own cycle's rules or else the
-    community's.
+    """Return, by subject id, the distance in metres within which a member's home or property is a conflict of
+    interest. It comes from the subject's cycle rules, or else the community's.
     """
     own = {one: cycle.pack.recusal_metres for one, cycle in cycles.of_subjects(subject_ids).items()}
     others = set(subject_ids) - own.keys()
@@ -210,14 +210,18 @@ def challenge_decided(challenge: Challenge, carried: bool, by: Actor, now: datet
 
 
 def settle(by: Actor, challenge: Challenge, now: datetime) -> None:
-    """Mark a challenge moot because its item ended without a vote on it; run by the scheduler."""
+    """Mark a request for a member's recusal as moot because its agenda item ended without a vote on it; run by the
+    scheduler.
+    """
     session = db.session.get_one(CouncilSession, db.session.get_one(AgendaItem, challenge.item_id).session_id)
     permit(by, "session.settle_challenge", session.place_id, session.path)
     _end(challenge, "settle", by, now)
 
 
 def _end(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> None:
-    """Close a recusal challenge with the transition `act` and notify the challenger."""
+    """Close a request for a member's recusal with the transition `act` (``carry``, ``lose`` or ``settle``) and
+    notify the person who filed it.
+    """
     item = db.session.get_one(AgendaItem, challenge.item_id)
     session = db.session.get_one(CouncilSession, item.session_id)
     journal.apply_transition(

@@ -74,12 +74,16 @@ def close_to(place_id: int, people_: Collection[int], on: date) -> set[int]:
 
 
 def _beside(parties: Collection[int], pairs: Iterable[Pair]) -> set[int]:
-    """Return the people who are paired with one of `parties` and are not parties themselves."""
+    """Return the ids of people tied to one of `parties` by one of the (person, relative or housemate) `pairs`,
+    excluding the parties themselves.
+    """
     return {other for one, other in pairs if one in parties and other not in parties}
 
 
 def _list_firms(asked: Asked) -> set[str]:
-    """Return the companies involved in an agenda item's subject; empty if its kind involves none."""
+    """Return the credit codes of the companies involved in an agenda item's subject; empty if its kind involves
+    none.
+    """
     return (
         set(council_hooks.list_involved_firms(asked.kind, asked.id))
         if council_hooks.list_involved_firms.is_implemented(asked.kind)
@@ -98,14 +102,18 @@ def site(kind: str, subject_id: int) -> At | None:
 
 
 def _housemates(place_id: int, parties: Collection[int]) -> list[Pair]:
-    """Return (party, housemate) person id pairs for everyone in a party's household on the community's roll."""
+    """Return (person id, housemate id) pairs for everyone on the community's roll who shares a household with one
+    of the people `parties`. Each is also paired with themselves.
+    """
     rows = db.session.execute(*_households(place_id, [*parties])).all() if parties else []
     return [(row[0], row[1]) for row in rows]
 
 
 @built_once
 def _households(place_id: int, parties: Sequence[int]) -> Select[int, int]:
-    """Build the query pairing each party with everyone on the roll in the same household, the party included."""
+    """Build the query for (person id, housemate id) pairs: each of the people `parties` with everyone on the roll
+    in the same household, themselves included.
+    """
     party = aliased(RollEntry)
     query = select(party.person_id, RollEntry.person_id).join(
         party, and_(party.place_id == RollEntry.place_id, party.household == RollEntry.household)
@@ -171,7 +179,9 @@ def _points(place_id: int, on: date) -> Executable:
 
 
 def _living_near(asked: Asked, homes: Sequence[tuple[int, At]]) -> set[int]:
-    """Return the ids of members with a home or property within the recusal distance of the subject."""
+    """Return the ids of council members whose home or property is close enough to an agenda item's site to require
+    recusal.
+    """
     there = site(asked.kind, asked.id) if homes else None
     return {who for who, home in homes if there is not None and is_near(home, there, asked.within)}
 
@@ -186,6 +196,6 @@ def sealed(wrapped: bytes, at: At) -> bytes:
 
 
 def opened(wrapped: bytes, kept: bytes) -> At:
-    """Decrypt a location stored by `sealed`."""
+    """Decrypt and return a member's stored property location `kept`, using their wrapped data key."""
     lon, lat = people.vault().open(wrapped, POINT, kept).split(",")
     return At(int(lon), int(lat))

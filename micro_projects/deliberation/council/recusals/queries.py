@@ -62,7 +62,10 @@ def _challenges() -> Select[*tuple[Any, ...]]:
 
 
 def open_challenges(item_id: int) -> list[OpenChallenge]:
-    """Return the earliest open challenge against each member on an item. These are voted on when the item opens."""
+    """Return the earliest open recusal request against each council member on an agenda item.
+
+    These are voted on when the item opens.
+    """
     once: dict[int, OpenChallenge] = {}
     for row in db.session.execute(*_open_challenges(item_id)):
         once.setdefault(row[3], OpenChallenge(*row))
@@ -117,7 +120,7 @@ def challenge(challenge_id: int) -> Challenge:
 
 
 def still_open(item_id: int, person_id: int) -> list[Challenge]:
-    """Return the open challenges against one member on one item, oldest first."""
+    """Return the open requests that a council member be recused from an agenda item, oldest first."""
     query = select(Challenge).where(
         Challenge.item_id == item_id, Challenge.person_id == person_id, Challenge.state == "open"
     )
@@ -125,7 +128,9 @@ def still_open(item_id: int, person_id: int) -> list[Challenge]:
 
 
 def has_challenged(item_id: int, person_id: int, by_id: int) -> bool:
-    """Return whether `by_id` has already challenged the member `person_id` on this item."""
+    """Return whether `by_id` has already requested that the council member `person_id` be recused from this agenda
+    item.
+    """
     query = select(Challenge.id).where(
         Challenge.item_id == item_id, Challenge.person_id == person_id, Challenge.by_id == by_id
     )
@@ -139,8 +144,8 @@ def stands_aside(item_id: int, person_id: int) -> bool:
 
 
 def left_open() -> list[tuple[int, datetime]]:
-    """Return (challenge id, time of the item's last state change) for open challenges whose item or session has
-    ended.
+    """Return (request id, time of the item's last state change) for recusal requests still open after their agenda
+    item or session has ended.
     """
     query = (
         select(Challenge.id, AgendaItem.state_since)
@@ -158,16 +163,16 @@ def left_open() -> list[tuple[int, datetime]]:
 
 
 def by_the_office(item_ids: Sequence[int]) -> list[tuple[int, int]]:
-    """Return (item id, person id) for each recusal that the sub-district ordered on the same subject and purpose
-    before.
+    """Return (agenda item id, person id) for members whom the sub-district ordered to be recused when the same
+    matter was on an earlier agenda.
     """
     return [(row[0], row[1]) for row in db.session.execute(*_by_the_office(item_ids))]
 
 
 @built_once
 def _by_the_office(item_ids: Sequence[int]) -> Select[int, int]:
-    """Build the query for (item id, person id) of recusals the sub-district granted on the same subject and
-    purpose.
+    """Build the query for (agenda item id, person id) of members whom the sub-district ordered to be recused when
+    the same matter was on an earlier agenda.
     """
     before = aliased(AgendaItem)
     return (

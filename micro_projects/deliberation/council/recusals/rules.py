@@ -89,7 +89,9 @@ def is_near(a: At | None, b: At | None, within: int) -> bool:
 
 
 def ground_of(kind: str, ground: str) -> str:
-    """Return the `GROUNDS` key for a ground on a subject of `kind`; a project has more parties than its author."""
+    """Return the code of a recusal ground adapted to the subject's `kind`: for a project, ``author`` becomes
+    ``party`` and ``kin`` becomes ``kin_party``, because contractors count too.
+    """
     if ground == "author":
         return {"proposal": "author", "project": "party"}.get(kind, "interested")
     variant = f"{ground}_party"

@@ -11,7 +11,7 @@ SHARE_OF_MEMBERS = 5
 
 
 def needed(by: str, members: int, residents_require: int) -> int:
-    """Return the signatures a petition needs: a fifth of the members, rounded up, or `residents_require`; at least
-    one.
+    """Return how many signatures a petition for a council session needs, at least one: a fifth of the `members`,
+    rounded up, if `by` is ``members``, otherwise `residents_require`.
     """
     return max(1, -(-members // SHARE_OF_MEMBERS) if by == MEMBERS else residents_require)

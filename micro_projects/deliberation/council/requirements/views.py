@@ -49,7 +49,7 @@ def sign_requirement(place: str) -> Any:
     by = form.by.data or requirement_rules.MEMBERS
 
     def sign(at: datetime) -> None:
-        """Sign the open petition, unless it was replaced after the page was loaded."""
+        """Sign the open petition for a council session, unless it was replaced after the page was loaded."""
         waiting = require_found(requirement_queries.requirement(community.id, by), refusals.NO_REQUIREMENT)
         require_unchanged(waiting[0].id)
         requirement_actions.sign(get_actor(), waiting[0], at, entry_code=form.whom())

@@ -31,13 +31,13 @@ def _start(on: date) -> datetime:
 
 
 def empty(now: datetime) -> Iterator[Due]:
-    """Yield a job for each empty seat that has no vacancy record."""
+    """Yield a job for each empty council seat that has no vacancy record."""
     for one in seat_queries.unnoted(_day(now)):
         yield Due(f"{one.seat_id}:{one.since_on}", _start(one.since_on))
 
 
 def note(due: Due, now: datetime) -> None:
-    """Record the vacancy for the seat named by `due`, with its by-election deadline."""
+    """Record the vacancy of the council seat named by `due`, with its by-election deadline."""
     seat_id, since = due.key.split(":")
     unnoted = seat_queries.select_unnoted(_day(now)).where(CouncilSeat.id == int(seat_id))
     require_due(db.session.execute(unnoted).first())
@@ -45,13 +45,13 @@ def note(due: Due, now: datetime) -> None:
 
 
 def late(now: datetime) -> Iterator[Due]:
-    """Yield a job for each vacancy that was not filled by its deadline."""
+    """Yield a job for each vacant council seat that was not filled by its deadline."""
     for vacancy in seat_queries.overdue(_day(now)):
         yield Due(str(vacancy.id), _start(vacancy.due_on + timedelta(days=1)))
 
 
 def disclose_late(due: Due, now: datetime) -> None:
-    """Publish that the vacancy named by `due` was not filled in time."""
+    """Publish that the vacant council seat named by `due` was not filled in time."""
     vacancy = db.session.get_one(Vacancy, int(due.key))
     require_due(vacancy.filled_at is None)
     seat_actions.overdue(CLOCK_ACTOR, vacancy, now)

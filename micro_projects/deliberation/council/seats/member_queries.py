@@ -101,7 +101,9 @@ def challenged(person_id: int) -> list[tuple[str, int, datetime]]:
 
 @built_once
 def _challenged(person_id: int) -> Executable:
-    """Build the query for items in upcoming or running sessions on which the person faces an open challenge."""
+    """Build the query for (session code, item number, start time) of agenda items in upcoming or running sessions
+    where the person's recusal has been requested and not decided.
+    """
     query = (
         select(SubjectRow.code, AgendaItem.number, CouncilSession.starts_at)
         .join(CouncilSession, CouncilSession.id == SubjectRow.id)

@@ -117,7 +117,7 @@ def add_member_post(place: str) -> Any:
 
 
 def _page(template: str, place: Place, form: Any, refused: Refused | None = None, **more: Any) -> str:
-    """Render a form template from the seats folder, with the error message if there is one."""
+    """Render the named form page about council membership, with the error message if there is one."""
     extra = format_refusal_lines(refused) if refused else None
     return render_template(
         f"deliberation/council/seats/{template}.html", place=place, form=form, extra=extra, **more

@@ -70,7 +70,7 @@ def sits(seat_id: int, from_on: date, until_on: date | None) -> bool:
 
 
 def renewals(seat_id: int, person_id: int, on: date) -> Sequence[RoleHolding]:
-    """Return a person's role holdings on a seat that start on or after the date `on`."""
+    """Return a person's terms of office on a council seat that start on or after the date `on`."""
     query = select(RoleHolding).join(CouncilMember, CouncilMember.holding_id == RoleHolding.id)
     query = query.where(CouncilMember.seat_id == seat_id, RoleHolding.person_id == person_id)
     return db.session.scalars(query.where(RoleHolding.from_on >= on)).all()
@@ -217,7 +217,9 @@ def select_terms_ending(on: Day, until: Day) -> Select[int, int, date | None, st
 
 
 def off_roll(paths: Sequence[str], on: date) -> list[tuple[str, str, str]]:
-    """Return (community code, person token, name) of grid and building members under `paths` who are off the roll."""
+    """Return (community code, person token, name) of council members in the areas under `paths` who represent a
+    grid or a building but are no longer on the resident roll.
+    """
     entry = (
         select(RollEntry.id)
         .where(

@@ -63,7 +63,9 @@ def cast(hall: SessionState, motion: Motion, person_id: int, choice: str) -> Non
 
 
 def take_away(motion: Motion, person_id: int) -> None:
-    """Delete a member's sealed ballot, register entry and voting code, because they left or were recused."""
+    """Delete a member's encrypted ballot, has-voted mark and one-time code in a secret vote, because they left or
+    were recused.
+    """
     for table in (SecretSealed, SecretMark, SecretSlip):
         db.session.execute(delete(table).where(table.motion_id == motion.id, table.person_id == person_id))
 
@@ -138,7 +140,7 @@ def vote_by_slip(
 ) -> None:
     """Cast the secret ballot of the member who holds the one-time `code`, and mark the code used.
 
-    `by` is always `VISITOR`, regardless of who is signed in on the tablet.
+    `by` is always an anonymous actor, regardless of who is signed in on the shared tablet.
     """
     permit(by, "motion.vote_by_slip", session.place_id, session.path)
     hall = halls.load_session_state(session)

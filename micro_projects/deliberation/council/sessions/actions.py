@@ -198,7 +198,10 @@ def open_session(by: Actor, session: CouncilSession, now: datetime) -> None:
 def note_count(
     session: CouncilSession, occasion: str, count: rules.Count, now: datetime, motion_id: int | None = None
 ) -> None:
-    """Store a head count as a `QuorumCheck` for the given occasion."""
+    """Record a council session's head count against its quorum.
+
+    `occasion` is ``opening``, ``call`` or ``declaration`` (of a vote), or ``closing``.
+    """
     db.session.add(
         QuorumCheck(session_id=session.id, occasion=occasion, motion_id=motion_id, at=now, **count._asdict())
     )

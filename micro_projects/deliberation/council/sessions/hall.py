@@ -134,7 +134,9 @@ class SessionState:
         return aside
 
     def count(self, item: AgendaItem | None = None, motion: Motion | None = None) -> Count:
-        """Return the head count for the session, or for an item or motion with its excluded members left out."""
+        """Return the quorum count (present, total, needed) for the session, or for an agenda item or motion with
+        its recused members left out.
+        """
         aside = self.aside(item, motion)
         return rules.head_count(
             len(self.here.keys() - aside),
@@ -235,7 +237,10 @@ class SessionState:
         return next(iter(self.mains(item)), None)
 
     def decisive(self) -> list[tuple[AgendaItem, Motion, str]]:
-        """Return (item, motion, outcome) for each motion that decided its item; see `choice_of` for outcomes."""
+        """Return (item, motion, outcome) for each motion that decided its agenda item.
+
+        Outcomes are ``carry``, ``lose``, ``defer``, ``refer``, ``to_office`` and ``to_residents``.
+        """
         found = []
         for item in self.items:
             for motion in self.motions_on(item):
@@ -298,7 +303,9 @@ def load_session_state(session: CouncilSession) -> SessionState:
 
 
 def as_called(session: CouncilSession, items: list[AgendaItem]) -> SessionState:
-    """Build the `SessionState` of a session just convened with `items`, with no attendance, motions or votes yet."""
+    """Build the in-memory state of a council session just convened with the agenda `items`: members and recusals,
+    but no attendance, motions or votes yet.
+    """
     members = member_queries.members_of(session)
     names = {m.person_id: m.name for m in members}
     return SessionState(session, members, [], items, _recusals(session.id, names), [], {})
@@ -339,8 +346,10 @@ def _stood(session_id: int) -> Select[*tuple[Any, ...]]:
 def _votes(
     session_id: int, names: Mapping[int, str]
 ) -> tuple[dict[int, list[Vote]], dict[int, set[int]], dict[int, dict[int, int]], set[int], list[Spoke]]:
-    """Load a session's named votes, secret vote register, unanswered roll calls, apologies and speeches in one
-    query.
+    """Load a council session's voting data in one query.
+
+    Returns (named votes, ids of secret voters, missed roll calls per person), each keyed by motion id, then the ids
+    of excused members and the speeches on the open item.
     """
     votes: dict[int, list[Vote]] = defaultdict(list)
     marks: dict[int, set[int]] = defaultdict(set)
@@ -375,7 +384,9 @@ def _cast_and_said(session_id: int) -> CompoundSelect[Any]:
 
 
 def _apologies(session_id: int) -> Select[Any]:
-    """Build the branch of the session's union query that selects apologies for absence."""
+    """Build the query for a council session's apologies for absence, padded to the columns of the union that also
+    loads its votes.
+    """
     return (
         select(literal("apology"), literal(0), Apology.person_id, Person.public_name)
         .add_columns(literal(""), literal(0), literal(0))
@@ -385,7 +396,9 @@ def _apologies(session_id: int) -> Select[Any]:
 
 
 def _speeches(session_id: int) -> Select[Any]:
-    """Build the union branch for the current and finished speeches on the session's open item."""
+    """Build the query for the current and finished speeches on a council session's open item, padded to the columns
+    of the union that also loads its votes.
+    """
     return (
         select(literal("speech"), Speech.number, Speech.person_id, Person.public_name)
         .add_columns(Speech.said, literal(0), Speech.number)
@@ -397,7 +410,9 @@ def _speeches(session_id: int) -> Select[Any]:
 
 
 def _on_motions(table: Any, what: str, choice: Any, number: Any, place: Any) -> Select[Any]:
-    """Build the branch of the session's union query that selects `table`'s per-motion rows, labelled `what`."""
+    """Build a query over `table` (votes, secret-vote marks or missed roll calls) with the common columns of the
+    union that loads a council session's voting data. `what` tags the rows, and `place` orders them.
+    """
     return (
         select(
             literal(what).label("what"),

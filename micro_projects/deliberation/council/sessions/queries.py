@@ -116,7 +116,10 @@ def next_number(code: str, year: int) -> int:
 
 
 def without_quorum(place_id: int, form: str = "council") -> list[bool]:
-    """Return whether each of the last two ended, uncancelled sessions of `form` lacked a quorum, newest first."""
+    """Return whether each of a community's last two ended, uncancelled sessions lacked a quorum, newest first.
+
+    `form` is ``council`` or ``committee``.
+    """
     query = (
         select(CouncilSession.without_quorum)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)

@@ -18,8 +18,8 @@ from micro_projects.extensions import db
 
 
 def requirements(place_id: int) -> list[tuple[Requirement, int]]:
-    """Return the latest open or successful, unmet petition of members and of residents, each with its signature
-    count.
+    """Return (petition, signature count) for a community's current petitions for a council session: the latest that
+    is collecting signatures or awaiting the session, one each for members and residents.
     """
     newest: dict[str, tuple[Requirement, int]] = {}
     for row in db.session.execute(*_select_requirements(place_id)):
@@ -43,7 +43,9 @@ def _select_requirements(place_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def requirement(place_id: int, by: str = "members") -> tuple[Requirement, int] | None:
-    """Return the current petition of the group `by` with its signature count, or None."""
+    """Return (petition, signature count) for the current petition for a council session by ``members`` or
+    ``residents`` (`by`), or None.
+    """
     return next((line for line in requirements(place_id) if line[0].by == by), None)
 
 
@@ -54,7 +56,9 @@ def unmet(place_id: int) -> Sequence[Requirement]:
 
 
 def is_unmet() -> ColumnElement[bool]:
-    """Build the SQL condition that a petition succeeded but has no session, or only a cancelled or adjourned one."""
+    """Build the SQL condition that a petition for a council session has enough signatures but no session yet, or
+    only a cancelled or adjourned one.
+    """
     not_held = select(CouncilSession.id).where(
         CouncilSession.id == Requirement.session_id, CouncilSession.state.in_(("cancelled", "adjourned"))
     )
@@ -62,7 +66,7 @@ def is_unmet() -> ColumnElement[bool]:
 
 
 def has_signed(requirement_id: int, person_id: int) -> bool:
-    """Return whether the person has signed the petition."""
+    """Return whether the person has signed this petition for a council session."""
     return db.session.get(RequirementSignature, (requirement_id, person_id)) is not None
 
 
@@ -76,13 +80,15 @@ def signed_by(person_id: int | None, requirement_ids: Sequence[int]) -> set[int]
 
 
 def signatures(requirement_id: int) -> int:
-    """Count a petition's signatures."""
+    """Count the signatures on a petition for a council session."""
     query = select(func.count()).where(RequirementSignature.requirement_id == requirement_id)
     return db.session.scalar(query) or 0
 
 
 def requirements_overdue(now: datetime) -> Sequence[Requirement]:
-    """Return the successful petitions that are past their deadline, unmet and not yet published as overdue."""
+    """Return the petitions for a council session that have enough signatures but no session by their deadline, and
+    are not yet published as overdue.
+    """
     query = select(Requirement).where(
         Requirement.state == inline_literal("reached"),
         Requirement.due_at <= now,

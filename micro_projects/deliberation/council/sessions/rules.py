@@ -173,7 +173,9 @@ class Count(NamedTuple):
 
 
 def head_count(present: int, base: int, share: Fraction, *, third: bool) -> Count:
-    """Return the head count with its quorum: `share` of `base` rounded up, or more than half for a third session."""
+    """Return a council session's head count with the quorum it needs: `share` of the `base` members, rounded up, or
+    more than half if `third` (the session follows two without quorum).
+    """
     return Count(present, base, base // 2 + 1 if third else ceil(share * base))
 
 
@@ -198,7 +200,10 @@ def called_in_time(now: datetime, starts_at: datetime, days: int) -> bool:
 
 
 def may_call_third(newest_first: list[bool]) -> bool:
-    """Return whether the two latest sessions both lacked a quorum, given one such flag per session."""
+    """Return whether an officer may convene a third council session because the last two lacked a quorum.
+
+    Each flag in `newest_first` is True for a session without quorum.
+    """
     return len(newest_first) >= 2 and all(newest_first[:2])
 
 

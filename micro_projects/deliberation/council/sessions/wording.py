@@ -27,7 +27,7 @@ def format_stored_message(msgid: str, facts: str) -> str:
 
 
 def chinese(paragraph: Iterable[dict[str, Any]]) -> str:
-    """Render a stored paragraph in Chinese, the binding language."""
+    """Render a paragraph of the minutes, stored as message ids with arguments, in Chinese, the binding language."""
     return "".join(format_message(part["msgid"], _quotes(part["facts"], "zh"), "zh") for part in paragraph)
 
 
@@ -47,7 +47,7 @@ def _quote(value: Any, lang: str) -> Any:
 
 
 def paragraph_shown(paragraph: Iterable[dict[str, Any]]) -> str:
-    """Render a stored paragraph in the request's language."""
+    """Render a paragraph of the minutes, stored as message ids with arguments, in the request's language."""
     lang = language()
     parts = [(part["msgid"], _quotes(part["facts"], lang)) for part in paragraph]
     return ("" if lang == "zh" else " ").join(format_message(_(msgid), facts, lang) for msgid, facts in parts)
@@ -59,7 +59,9 @@ def paragraphs_shown(minutes: Minutes) -> list[str]:
 
 
 def kept(*sentences: Sentence) -> list[dict[str, Any]]:
-    """Serialise messages as a JSON-ready paragraph."""
+    """Serialise translatable messages as a paragraph of the minutes: a JSON-ready list of ``{"msgid", "facts"}``
+    dicts.
+    """
     return [{"msgid": s.msgid, "facts": s.kept()} for s in sentences]
 
 

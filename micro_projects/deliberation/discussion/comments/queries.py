@@ -51,7 +51,9 @@ class Spoken:
 
     @property
     def corrections(self) -> list[tuple[CommentText, CommentText]]:
-        """The (before, after) editions of each correction, newest first."""
+        """The (previous text, new text) rows for each correction of the comment, meaning an edit after the first
+        ten minutes; newest first.
+        """
         pairs = zip(self.texts, self.texts[1:], strict=False)
         return [(old, new) for old, new in pairs if new.correction][::-1]
 
@@ -177,9 +179,7 @@ def is_hidden(comment_id: int) -> bool:
 
 
 def said(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Return each comment's author, current text and location, keyed by id; implements the `get_contributions`
-    hook.
-    """
+    """Return each comment's author, current text, URL and area for moderation, keyed by comment id."""
     root = get_alias(Comment, "root")
     query = (
         select(Comment, CommentText, SubjectRow)

@@ -65,7 +65,9 @@ def comment(code: str) -> Any:
 
 
 def say(code: str, form: SayingForm) -> Any:
-    """Handle a submitted `SayingForm`: post it as a question if it names a role, otherwise as a comment."""
+    """Handle the form on a proposal's discussion page: post it as a question if it names a role to answer,
+    otherwise as a comment. Redirects, or redisplays the page with errors.
+    """
     proposal = proposals.by_code(code)
 
     def do(at: datetime) -> None:

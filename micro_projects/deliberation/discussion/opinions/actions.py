@@ -122,7 +122,8 @@ def commission_quotation(
 
 
 def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now: datetime) -> None:
-    """Publish that a proposal's opinion is overdue and notify those concerned; run by the scheduler.
+    """Publish that a professional opinion on a proposal missed the deadline `until`, and notify those concerned;
+    run by the scheduler.
 
     `what` is ``legality``, or ``opinion`` for feasibility and price.
     """
@@ -144,9 +145,10 @@ def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now:
 
 
 def _require_in_time(by: Actor, proposal: Proposal, kind: str) -> None:
-    """Raise `Refused` unless the proposal can take this kind of opinion now and `by` has no conflict of interest.
+    """Raise `Refused` unless the proposal can take this kind of professional opinion now and `by` has no conflict
+    of interest.
 
-    A legality opinion is also accepted after the proposal has advanced, during D2.
+    Only a legality opinion is accepted during a council vote on the proposal, or after the council has advanced it.
     """
     open_ = rules.may_speak(proposal.state) or (kind == "legality" and proposal.state == "advanced")
     require(open_, rules.NOT_DELIBERATING)

@@ -52,7 +52,9 @@ class InForce:
 
     @property
     def assessed(self) -> rules.Assessed | None:
-        """The combined assessment for the agenda, or None if an opinion is missing."""
+        """The proposal version's assessment (its price, or that it is infeasible), or None while a required
+        feasibility or price opinion is missing.
+        """
         row = self.of.get("price")
         price = row.price if row else None
         return opinion_rules.assessed(self.version, self.feasible, price, quoted=self.quoted)
@@ -147,22 +149,24 @@ def until(proposal: Proposal) -> datetime:
 
 
 def blocked(proposal: Proposal) -> str | None:
-    """Return why a proposal cannot go on the council's agenda (``rerun``, ``no_opinion``, ``price``), or None."""
+    """Return why a proposal cannot go on the council's agenda, or None if it can: ``rerun`` (it owes a new version
+    after an objection), ``no_opinion`` (professional opinions are missing) or ``price`` (over the cap).
+    """
     cap = proposals.cycle_of(proposal).pack.cap(proposal.kind)
     owed = proposals.rerun_pending(proposal.id)
     return rules.blocked(proposal.version, of(proposal).assessed, cap, owed=owed)
 
 
 def held(proposal: Proposal) -> bool:
-    """Return whether a D1 notice holds the proposal again, through a late-recorded objection or a supplementary
-    notice.
+    """Return whether the public notice of proposal screening (D1) blocks the proposal again, through a
+    late-recorded objection or a supplementary notice.
     """
     return bool(db.session.scalar(*_held(proposal.id)))
 
 
 @built_once
 def _held(proposal_id: int) -> Select[bool]:
-    """Build the query for whether a D1 notice is holding the proposal back."""
+    """Build the query for whether the public notice of proposal screening (D1) is blocking the proposal."""
     return select(notices.holding("D1", proposal_id))
 
 
@@ -188,7 +192,11 @@ def before_council(place_id: int, only: int | None = None) -> list[Due]:
 
 @built_once
 def _before_council(place_id: int, only: int | None, *, one: bool) -> Select[Proposal, Cycle, bytes]:
-    """Build the query for a community's proposals ready for the council, or for proposal `only` if `one` is true."""
+    """Build the query for (proposal, cycle, text hash) of a community's proposals that are under discussion or
+    deferred and not blocked from the council's agenda; just proposal `only` if `one` is true.
+
+    The caller checks that they have their professional opinions.
+    """
     owed = select(Rerun.proposal_id).where(Rerun.settled_at.is_(None))
     query = (
         select(Proposal, Cycle, ProposalVersion.text_hash)
@@ -237,7 +245,9 @@ def awaited_of_counsel(paths: Sequence[str], person_id: int | None = None) -> li
 
 
 def _to_judge(paths: Sequence[str], person_id: int | None) -> Select[Proposal, datetime, Cycle]:
-    """Build the query for unassessed proposals under `paths`, excluding those in which `person_id` has an interest."""
+    """Build the query for proposals in the areas under `paths` that lack a professional opinion, excluding those in
+    which `person_id` has a conflict of interest.
+    """
     query = unassessed().where(in_or_below(SubjectRow.path, paths))
     return query if person_id is None else query.where(apart_from(person_id))
 
@@ -263,7 +273,8 @@ def _given(kind: str) -> Exists:
 
 
 def unassessed() -> Select[Proposal, datetime, Cycle]:
-    """Build the query for proposals under discussion whose current version lacks any of the three opinions.
+    """Build the query for (proposal, time of its current version, cycle) where a proposal under discussion lacks a
+    legality, feasibility or price opinion.
 
     This includes infeasible proposals, which need no price; callers filter those out.
     """

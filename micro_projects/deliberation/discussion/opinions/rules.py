@@ -77,7 +77,8 @@ def quantity(thousandths: int) -> str:
 
 
 def assessed(version: int, feasible: bool | None, price: Money | None, *, quoted: bool) -> Assessed | None:
-    """Combine a version's opinions into an `Assessed`, or return None if one is still missing (P7).
+    """Combine the feasibility and price opinions on a proposal version into an `Assessed`, or return None if one is
+    still missing (P7).
 
     An infeasible proposal needs no price. A commissioned quotation (`quoted`) stands in for both feasibility and
     price.

@@ -89,7 +89,9 @@ def opinion(code: str, opinion_kind: str) -> Any:
 
 
 def _form(kind: str, proposal: Proposal) -> Any:
-    """Return the form for a kind of opinion, without the author fields if the user is a legal counsel."""
+    """Return the form for a professional opinion of this kind, without the author fields if the user is a legal
+    counsel. Raises `Refused` if a counsel asks for any kind but legality.
+    """
     form = FORMS[kind]()
     if not opinion_rules.gives_all(get_actor(), proposal.path):
         require(kind in opinion_rules.COUNSELS, opinion_rules.NOT_COUNSELS)

@@ -43,5 +43,7 @@ def is_authors(by: Actor, file: File) -> bool | None:
 
 
 def only_for(kind: str) -> ColumnElement[int]:
-    """Build a subquery for the only person who may read a `File` attached to a hidden contribution: its author."""
+    """Build a subquery for the id of the only person who may read a `File` attached to a hidden comment or question
+    (`kind`): its author. It is NULL if the post is not hidden.
+    """
     return author_if_hidden(kind, SaidPhoto.said_id, SaidPhoto.kind == kind, SaidPhoto.file_id == File.id)

@@ -31,7 +31,7 @@ def near(now: datetime) -> Iterator[Due]:
 
 
 def remind(due: Due, now: datetime) -> None:
-    """Send the reminder for the question named by `due`."""
+    """Remind those who must answer the resident's question named by `due` that its deadline is near."""
     actions.remind(CLOCK_ACTOR, *queries.by_id(int(due.key)), now)
 
 

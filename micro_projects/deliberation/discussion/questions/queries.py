@@ -185,7 +185,7 @@ def _waiting() -> Executable:
 
 
 def said(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Return each question's author, text and location, keyed by id; implements the `get_contributions` hook."""
+    """Return each question's author, text, URL and area for moderation, keyed by question id."""
     query = select(Question, SubjectRow).join(SubjectRow, SubjectRow.id == Question.proposal_id)
     return {
         q.id: ContributionText(q.author_id, q.text, f"/proposals/{at.code}/discussion", at.place_id, at.path)

@@ -48,7 +48,9 @@ class Visit:
     """The report's findings. Like `led_by` and `present`, masked where the public log was redacted."""
 
     def state(self, now: datetime) -> str:
-        """Return the visit's state at `now`, as a key of `rules.STATES`."""
+        """Return the site visit's state at `now`: ``coming``, ``owed`` (report pending), ``overdue``, ``reported``
+        or ``cancelled``.
+        """
         return visit_rules.state_of(
             self.plan.starts_at,
             self.plan.report_due_at,
@@ -88,7 +90,9 @@ def _select_of_proposal(
 
 
 def _told(text: Any, part: str, *own: Any) -> ColumnElement[str]:
-    """Return a SQL expression for a site visit's text that respects redactions of its published report."""
+    """Return an SQL expression for a site visit's column `text`, masked if it was redacted from the published
+    report. `part` is the name prefix of the redactable piece (``person-`` or ``said-``), and `own` adds conditions.
+    """
     return telling.redact_column(text, Proposal.KIND, SiteVisit.proposal_id, "visit.reported", part, *own)
 
 

@@ -43,5 +43,7 @@ def order(arguments: Mapping[int, Iterable[Marks]]) -> list[int]:
 
 
 def balanced(on_each_side: Mapping[Side, int]) -> int:
-    """Return how many arguments to show per side: as many as the smaller side has, from one to three."""
+    """Return how many arguments to show on each side (for and against) of a proposal: as many as the smaller side
+    has, but from one to three.
+    """
     return min(SHOWN, max(1, min(on_each_side.get(FOR, 0), on_each_side.get(AGAINST, 0))))

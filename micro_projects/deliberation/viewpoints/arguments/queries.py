@@ -108,7 +108,9 @@ def on_page(proposal_id: int) -> OnPage:
 
 @built_once
 def _on_page(proposal_id: int) -> Executable:
-    """Build the query for a proposal's visible arguments in ranked order, with its latest conversation."""
+    """Build the query for a proposal's visible arguments in ranked order, with the code and question of its latest
+    viewpoint survey.
+    """
     newest = (
         select(Conversation.id)
         .where(Conversation.proposal_id == proposal_id)
@@ -158,10 +160,10 @@ class Grouped(NamedTuple):
 
 
 def groups(proposal_id: int, place_id: int) -> Grouped:
-    """Choose the groups for ranking a proposal's arguments.
+    """Return the grouping of residents across which agreement is measured when ranking a proposal's arguments.
 
     Uses the community's opinion groups if it has several, otherwise commenters' stances if they differ, otherwise
-    grids.
+    residential grids.
     """
     known = group_queries.clusters(place_id)
     if len(set(known.values())) > 1:
@@ -197,7 +199,9 @@ def marks(proposal_id: int, grouped: Grouped) -> dict[int, list[Marks]]:
     group_of = {str(entry): group for entry, group in grouped.of.items()}.get
 
     def by_group(entries: str | None) -> Counter[object]:
-        """Count space-separated roll entry ids by opinion group."""
+        """Count an argument's raters, given as space-separated roll entry ids, by the group each belongs to
+        (opinion group, stance or grid).
+        """
         return Counter(map(group_of, (entries or "").split(), repeat(other)))
 
     who = func.aggregate_strings(cast(ArgumentMark.entry_id, Text), " ")  # avoids fetching thousands of rows

@@ -42,8 +42,10 @@ class Groups:
 
 
 def find(matrix: Matrix, smallest: int = SMALLEST) -> Groups:
-    """Cluster the matrix's participants into groups of at least `smallest`; a single group if nothing separates
-    them.
+    """Cluster survey participants (rows) into opinion groups of at least `smallest` by their answers to statements
+    (columns), and return each one's group and the group sizes.
+
+    There is a single group if nothing separates them; those with too few answers get -1.
     """
     answered = matrix != MISSING
     enough = answered.sum(axis=1) >= min(ENOUGH, max(1, int(answered.any(axis=0).sum())))

@@ -69,7 +69,7 @@ def of_closed(conversation_id: int) -> Answers:
 
 
 def _put_together(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answers:
-    """Build `Answers` from (key, statement id, value) rows.
+    """Build a survey's answer matrix (participants by statements) from (participant key, statement id, value) rows.
 
     Hidden statements are dropped, but their respondents are not.
     """

@@ -92,7 +92,8 @@ def shared(table: Counts) -> list[Shared]:
 
 
 def typical(table: Counts) -> list[list[Typical]]:
-    """Return up to five typical statements per group: significantly above half, and above the other groups' share.
+    """Return, for each opinion group of a survey, up to five statements on which it takes a side significantly more
+    than half the time and more than the other groups.
 
     A group with none gets its best non-significant candidate, if any. The result is empty for fewer than two
     groups.
@@ -127,13 +128,15 @@ def _typical(table: Counts, group: int) -> list[Typical]:
 
 
 def spread(table: Counts) -> list[float]:
-    """Return, for each statement, the range of the groups' smoothed shares of agreement."""
+    """Return how divisive each survey statement is: the gap between the highest and lowest smoothed share of
+    agreement among the opinion groups.
+    """
     shares = (table[:, :, AGREED] + 1) / (table.sum(axis=2) + 2)
     return [float(x) for x in shares.max(axis=0) - shares.min(axis=0)] if len(table) else []
 
 
 def cells(row: list[int]) -> list[int | None]:
-    """Return per-group counts with those under five replaced by None.
+    """Mask a survey's per-group answer counts for privacy: return them with those under five replaced by None.
 
     If only one is suppressed, the next smallest is too, so that the total does not reveal it.
     """
@@ -144,5 +147,7 @@ def cells(row: list[int]) -> list[int | None]:
 
 
 def total(row: list[int]) -> int | None:
-    """Return the sum of per-group counts, or None if it is too small to show."""
+    """Return the sum of a survey's per-group answer counts, or None if it is under five and so could identify
+    someone.
+    """
     return sum(row) if sum(row) >= FEWEST else None

@@ -99,14 +99,16 @@ class Shown:
 
 
 def shown(result: Result) -> Shown:
-    """Prepare a result for display: consensus statements, each group's typical ones, and a table, most divisive
-    first.
+    """Prepare a survey's opinion groups for display: consensus statements, each group's typical ones, and a table
+    of counts, most divisive first, with small counts suppressed.
     """
     table = result.table
     everybody = table.sum(axis=0)
 
     def line(statement: int, side: int, counts: Counts, others: Counts | None = None) -> Line:
-        """Build a display line with the share, in tenths, taking `side` on a statement in the group and outside it."""
+        """Build a survey results line: the share, in tenths, of `counts` that takes `side` (agree or disagree) on a
+        statement, and the same share among `others` if given.
+        """
         tenths = rules.tenths(int(counts[statement, side]), int(counts[statement].sum()))
         away = (
             rules.tenths(int(others[statement, side]), int(others[statement].sum()))
@@ -116,7 +118,9 @@ def shown(result: Result) -> Shown:
         return Line(result.numbers[statement], SIDE_CODES[side], tenths, away)
 
     def heard(statement: int, *among: Counts) -> bool:
-        """Return whether the statement has enough answers in every one of the given tallies."""
+        """Return whether a survey statement has at least five answers in each of the given tallies, enough to show
+        without identifying anyone.
+        """
         return all(counts[statement].sum() >= representing.FEWEST for counts in among)
 
     apart = representing.spread(table)
