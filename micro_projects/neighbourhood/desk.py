@@ -51,7 +51,10 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
-    """Build a query for answered service requests that await the actor's confirmation."""
+    """Build a query for answered service requests that await the actor's confirmation.
+
+    Selects task kind, code, title and deadline.
+    """
     own_answer = exists().where(
         MatterTurn.matter_id == Matter.id, MatterTurn.act == "answer", MatterTurn.by_id == actor.id
     )
@@ -74,6 +77,9 @@ def _others(actor: Actor) -> list[DeskItem]:
 
 @built_once
 def _waits(actor: Actor, own: bytes) -> Executable:
-    """Build the union of confirmation, exchange and mediation tasks, earliest deadline first."""
+    """Build the query for the actor's confirmation, exchange and mediation tasks, earliest deadline first.
+
+    `own` is the keyed hash of the actor's id, by which confidential cases are found.
+    """
     waits = union_all(_to_confirm(actor), *exchange.waits(actor), *mediation.waits(actor, own))
     return waits.order_by(waits.selected_columns[3].nulls_last()).limit(MOST)

@@ -49,7 +49,9 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
 
 
 def project_defects(project_id: int) -> list[Defect]:
-    """Return the open defects that block the release of a project's retention."""
+    """Return the warranty defects, reported as service requests, that are still open and block the release of a
+    project's retention money.
+    """
     return [
         Defect(
             m.id,

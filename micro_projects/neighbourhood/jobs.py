@@ -62,7 +62,9 @@ def expire(due: Due, now: datetime) -> None:
 
 
 def left_behind(now: datetime) -> Iterator[Due]:
-    """Yield job items for service requests in a cluster (signal) whose related requests have not joined it."""
+    """Yield a scheduled job item for each service request that is in a cluster of similar reports which related
+    requests have yet to join.
+    """
     for matter_id, since in db.session.execute(signals.select_left_behind()).all():
         yield Due(str(matter_id), since)
 

@@ -52,7 +52,9 @@ def seconds() -> Iterator[Finding]:
 
 
 def gates() -> Iterator[Finding]:
-    """Yield a finding for each proposal step taken before its notice (D1, D2 or D3) had ended."""
+    """Yield a data check finding for each proposal step taken before the public notice it waits for (D1 proposals,
+    D2 deliberation, D3 result) had ended.
+    """
     yield from disclosure_checks.behind(BEHIND, votes=VOTES, reviews=("reconsidering",))
 
 
@@ -65,7 +67,9 @@ def versions() -> Iterator[Finding]:
 
 
 def texts() -> Iterator[Finding]:
-    """Yield a finding for each proposal whose current text differs from that in its latest D2 or D3 notice."""
+    """Yield a data check finding for each proposal whose current text differs from that in its latest deliberation
+    (D2) or result (D3) notice.
+    """
     for kind, states in RESOLVED.items():
         newest = (
             select(func.max(DisclosedText.notice_id))

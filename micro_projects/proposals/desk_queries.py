@@ -89,9 +89,10 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 @built_once
 def _waiting(actor: Actor) -> Executable:
-    """Build the query for proposals that may need the actor's action.
+    """Build the task list query for proposals that may need the actor's action, with cycle, screening, demanded new
+    version, appeal and the date their deadline depends on.
 
-    Advanced ones are not limited, as they are filtered later.
+    Proposals awaiting the ballot are not limited in number, as they are filtered later.
     """
     theirs = _theirs(actor)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
@@ -211,7 +212,10 @@ def _office(
     lacking: DeskItem | None,
     now: datetime,
 ) -> list[DeskItem]:
-    """Return the task, if any, that a staff role has for a proposal in its current state."""
+    """Return the task list item, if any, that the staff `role` has for a proposal in its current state.
+
+    `until` is the step's deadline; `lacking` is the item for unmet ballot conditions.
+    """
     late = until is not None and until <= now
     state = proposal.state
     if state == "seconded":

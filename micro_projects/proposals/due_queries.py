@@ -84,9 +84,9 @@ def _some(cycle_id: SQLColumnExpression[int], states: Sequence[str]) -> ColumnEl
 
 
 def _phases_with(name: str, state: str) -> Select[Phase]:
-    """Build a query for phase `name` of cycles with proposals in `state`.
+    """Build a query for the phase `name` of cycles that have proposals in `state`.
 
-    A join, because `_some` would scan every cycle.
+    Uses a join, because an EXISTS would scan every cycle.
     """
     query = select(Phase).join(ProposalCount, ProposalCount.cycle_id == Phase.cycle_id)
     return query.where(Phase.name == name, ProposalCount.in_state == state, SOME)
@@ -105,7 +105,7 @@ def in_state(state: str) -> list[Waiting]:
 
 
 def appeals() -> list[Waiting]:
-    """Return the undecided appeals against screening, oldest first."""
+    """Return (proposal id, time of appeal, cycle) for the undecided appeals against screening, oldest first."""
     query = (
         select(Proposal.id, ScreeningAppeal.at, Cycle)
         .join(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
@@ -151,7 +151,9 @@ def asking_limit() -> ColumnElement[datetime | None]:
 
 
 def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """Build the SQL condition that a cycle's voting is finished, mirroring `rules.round_over`."""
+    """Build the SQL condition that a cycle's voting is finished: it has a result or decided proposals, and none
+    awaits a vote. Mirrors `rules.round_over`.
+    """
     to_come = _some(cycle_id, ("on_ballot",)) | (_some(cycle_id, rules.UNDER_WAY) & _void(cycle_id))
     return (_result(cycle_id) | _some(cycle_id, rules.AFTER_BALLOT)) & ~to_come
 
@@ -177,7 +179,7 @@ def _result(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def is_void(cycle_id: int) -> bool:
-    """Return whether the cycle's latest round is void."""
+    """Return whether the cycle's latest voting round was declared void."""
     return bool(db.session.scalar(select(_void(literal(cycle_id)))))
 
 
@@ -213,12 +215,16 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 
 def without_d1(now: datetime) -> list[tuple[int, datetime]]:
-    """Return (cycle id, ready since) for open cycles that have finished screening and have no D1 notice yet."""
+    """Return (cycle id, ready since) for open cycles that have finished screening and have not yet posted their
+    notice of proposals (D1).
+    """
     return [(row[0], _later(row[1], row[2])) for row in db.session.execute(select_without_d1(now))]
 
 
 def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
-    """Build the query for open cycles past their proposal period, with nothing left to screen and no D1 notice."""
+    """Build the query for open cycles past their proposal period with nothing left to screen and no notice of
+    proposals (D1). Selects cycle id, end of the period and the last proposal state change.
+    """
     of_cycle = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
     of_cycle = of_cycle.where(SubjectRow.cycle_id == Phase.cycle_id).correlate(Phase)
     pending = of_cycle.where(Proposal.state.in_(("draft", "submitted", "seconded"))).exists()
@@ -238,14 +244,15 @@ def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
 
 
 def d1_over(now: datetime) -> list[tuple[int, datetime]]:
-    """Return (cycle id, end time) for open cycles whose first D1 notice has ended but whose appeals are not closed
-    yet.
+    """Return (cycle id, end time) for open cycles whose first notice of proposals (D1) has ended but whose
+    screening appeals are not closed yet.
     """
     return [(row[0], _later(row[1])) for row in db.session.execute(select_d1_over(now))]
 
 
 def select_d1_over(now: Moment) -> Select[int, datetime | None]:
-    """Build the query behind `d1_over`.
+    """Build the query for (cycle id, end time) of open cycles whose first notice of proposals (D1) has ended and
+    whose screening appeals are not closed.
 
     A notice that waits only for appeals runs until its latest possible release.
     """
@@ -254,12 +261,16 @@ def select_d1_over(now: Moment) -> Select[int, datetime | None]:
 
 
 def select_appealable() -> Select[int]:
-    """Build a query for first D1 notices with no eligible proposals, under which rejected authors can still appeal."""
+    """Build a query for the ids of first notices of proposals (D1) that list no eligible proposal, under which
+    authors rejected at screening can still appeal.
+    """
     return _first_d1().where(_only_appeals())
 
 
 def _first_d1() -> Select[int]:
-    """Build a query for the first D1 notices of open cycles whose appeals are not closed."""
+    """Build a query for the id of the first notice of proposals (D1) of each open cycle whose screening appeals are
+    not closed.
+    """
     noted = exists().where(DueWork.job == rules.APPEALS_CLOSED, DueWork.key == cast(Cycle.id, Text))
     return (
         select(Notice.id)
@@ -286,7 +297,9 @@ def may_appeal(notice: Notice) -> set[int]:
 
 
 def owed_last() -> ColumnElement[bool]:
-    """Build the SQL condition that a `Rerun` is unsettled and is its proposal's newest, whose deadline applies."""
+    """Build the SQL condition that a demand for a new proposal text (`Rerun`) is unmet and is its proposal's
+    newest, whose deadline applies.
+    """
     later = get_alias(Rerun, "later")
     newer = exists().where(later.proposal_id == Rerun.proposal_id, later.id > Rerun.id).correlate(Rerun)
     return Rerun.settled_at.is_(None) & ~newer
@@ -313,8 +326,8 @@ def may_begin(now: datetime) -> list[tuple[int, datetime]]:
 
 
 def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
-    """Build the query for eligible proposals released by their latest D1 notice once the deliberation phase has
-    started.
+    """Build the query for proposals that passed screening and can enter deliberation: their public notice (D1) is
+    over, no new text is owed and the phase has started. Selects id, release time and phase start.
     """
     newer, listed = get_alias(Notice, "newer D1"), get_alias(NoticeSubject, "newer D1")
     superseded = exists().where(
@@ -336,7 +349,9 @@ def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
 
 
 def approvals() -> dict[str, Waiting]:
-    """Return the selected proposals that await approval after their D3 notice, keyed by `approval_key`."""
+    """Return the proposals that won the vote and await the sub-district's approval after the result notice (D3),
+    keyed by their overdue-approval job key.
+    """
     released = d3_let_go()
     query = (
         select(Proposal.id, released, Cycle, approval_key())

@@ -163,8 +163,10 @@ def waits_for(subject_id: int, notice: Notice) -> bool:
 
 
 def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
-    """Handle a released notice: after D1, start deliberation if due (P6); after D3, defer proposals that missed the
-    vote.
+    """Handle the end of a proposal's public notice.
+
+    After the notice of proposals (D1), start deliberation if due; after the result notice (D3), defer the cycle's
+    proposals that missed the vote.
     """
     if notice_kind == "D1":
         proposal = queries.by_id(subject_id)

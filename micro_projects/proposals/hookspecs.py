@@ -24,15 +24,15 @@ class HistoryEntry(Protocol):
 
     @property
     def at(self) -> datetime:
-        """When it happened."""
+        """When this event in a proposal's timeline happened."""
 
     @property
     def title(self) -> Sentence:
-        """What happened."""
+        """The translatable headline of this event in a proposal's timeline."""
 
     @property
     def url(self) -> str:
-        """Where to read more."""
+        """The URL of the page with details of this event in a proposal's timeline."""
 
 
 @KindHook
@@ -59,7 +59,9 @@ def select_office_deadline(
 
 @Hook
 def check_minuted_in_other_cycle(proposal: Proposal, /) -> bool:
-    """Return whether the open session on a proposal belongs to another cycle, so its step is disclosed separately."""
+    """Return whether the open council session deciding a proposal belongs to another cycle, in which case the
+    decision needs its own public log entry.
+    """
 
 
 @Hook
@@ -124,7 +126,9 @@ def proposals_transitioned(proposals: Sequence[Proposal], action: str, by: Actor
 
 @Event
 def decisions_voided(proposals: Sequence[Proposal], by: Actor, now: datetime, /) -> None:
-    """An objection was upheld after the vote, and these proposals stay deferred."""
+    """Signal that an upheld objection voided the council's decisions on these proposals, which stay deferred
+    because the vote is over or they were carried over.
+    """
 
 
 @Event

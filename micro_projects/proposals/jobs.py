@@ -113,7 +113,9 @@ def begin(due: Due, now: datetime) -> None:
 
 
 def version_owed(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each demanded new version with three working days or fewer left."""
+    """Yield a scheduled job item for each proposal whose author has three working days or fewer left to write the
+    new text demanded by an upheld objection.
+    """
     owed = due_queries.owing()
     sent = queries.done_keys("proposal.remind_version") if owed else set()
     working_days = calendar()
@@ -124,12 +126,18 @@ def version_owed(now: datetime) -> Iterator[Due]:
 
 
 def remind_version(due: Due, now: datetime) -> None:
-    """Remind the author of the new version demanded by the rerun named by `due`."""
+    """Remind a proposal's author to write the new text demanded by an upheld objection.
+
+    `due` carries the id of that demand.
+    """
     rerun_actions.remind(CLOCK_ACTOR, queries.by_id(queries.rerun(int(due.key)).proposal_id), now)
 
 
 def versions_late(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each overdue new version. The key includes the deadline, which can be extended."""
+    """Yield a scheduled job item for each proposal whose new text, demanded by an upheld objection, is overdue.
+
+    The key includes the deadline, which can be extended.
+    """
     owed, working_days = due_queries.owing(), calendar()
     ends = {row: add_working_days(row.at, rules.RERUN_DAYS, working_days) for row in owed}
     longer = lost_days.made_up([row.proposal_id for row in owed if ends[row] <= now])
@@ -162,8 +170,8 @@ def note_approval(due: Due, now: datetime) -> None:
 
 
 def refusals_over(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each refusal not referred to the district in time, by the council or the sub-district
-    (P14).
+    """Yield a scheduled job item for each refused proposal that neither the council nor the sub-district referred
+    to the district for review in time (P14).
     """
     working_days, refused = calendar(), due_queries.in_state("refused")
     passed_on = due_queries.asking_with_office([one.id for one in refused])

@@ -27,7 +27,9 @@ _NOT_BY_RESIDENTS = ("urgent", "ratified", "not_ratified", "withdrawn")
 
 
 def pack_passed() -> ColumnElement[bool]:
-    """Build the SQL condition that a cycle's rules were released from their notice, allowing proposals."""
+    """Build the SQL condition that the public notice of a cycle's rules has ended and released it, which allows
+    proposals.
+    """
     let_go = NoticeSubject.released_at.is_not(None)
     return exists().where(NoticeSubject.subject_id == Cycle.id, let_go).correlate(Cycle)
 
@@ -43,14 +45,14 @@ def _untouched() -> ColumnElement[bool]:
 
 
 def _before_d1() -> ColumnElement[bool]:
-    """Build the SQL condition that a cycle is open and has no D1 notice yet."""
+    """Build the SQL condition that a cycle is open and has not yet posted its notice of proposals (D1)."""
     disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1").correlate(Cycle)
     return (Cycle.state == "open") & ~disclosed
 
 
 def _shut() -> ColumnElement[bool]:
-    """Build the SQL condition that the C1 notice still blocks proposals, or blocks them again after a late-found
-    objection.
+    """Build the SQL condition that the public notice of a cycle's rules (C1) still blocks proposals, or blocks them
+    again after a late-found objection.
     """
     too_late = exists().where(Objection.notice_id == Notice.id, _PACK, Objection.entered_at >= Phase.ends_at)
     again = holding("C1", Cycle.id) & ~too_late.correlate(Cycle, Phase)
@@ -58,8 +60,9 @@ def _shut() -> ColumnElement[bool]:
 
 
 def _running_out(now: Moment) -> Select[Phase, datetime | None, bool]:
-    """Build a query for blocked proposal periods about to end, with the earliest release time and whether they were
-    open before.
+    """Build a query for proposal periods about to end while the notice of the cycle's rules blocks them.
+
+    Selects the phase, the notice's earliest release time and whether the period was open before.
     """
     opens = select(func.max(Notice.gate_confirmed_at)).where(_PACK).correlate(Cycle).scalar_subquery()
     return (
@@ -72,7 +75,9 @@ def _running_out(now: Moment) -> Select[Phase, datetime | None, bool]:
 
 
 def running_out(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each blocked proposal period, due before it ends so that its end is never acted on."""
+    """Yield a scheduled job item for each proposal period that must be postponed because the notice of the cycle's
+    rules still blocks it. Items fall due before the period ends, so its end is never acted on.
+    """
     for window, opens, _again in db.session.execute(_running_out(now)):
         if window.ends_at and days_late(window.starts_at, max(now, opens or now), ZONE):
             since = max(window.starts_at, window.ends_at - LEAST_LEFT)
@@ -80,9 +85,8 @@ def running_out(now: datetime) -> Iterator[Due]:
 
 
 def postpone(due: Due, now: datetime) -> None:
-    """Postpone the proposal period named by `due` to the earliest release day.
-
-    One that was open before gets twice `LEAST_LEFT` from that day.
+    """Postpone the proposal period of the cycle named by `due` to the earliest day the notice of its rules can end.
+    A period that was open before gets only twice the minimum time left (`LEAST_LEFT`).
     """
     cycle = cycles.by_id(int(due.key.partition(":")[0]))
     for window, opens, again in db.session.execute(_running_out(now).where(Cycle.id == cycle.id)).all():
@@ -93,7 +97,9 @@ def postpone(due: Due, now: datetime) -> None:
 
 
 def gate_opened(cycle_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
-    """When C1 is released, restart the proposal period in full if there was an objection or little time remains."""
+    """When the notice of a cycle's rules (C1) ends, restart its proposal period in full if there was an objection
+    or little time remains. Does nothing once a resident has submitted a proposal.
+    """
     objected = exists().where(Objection.notice_id == Notice.id, _PACK).correlate(Cycle)
     shortened = (
         select(Cycle)

@@ -27,7 +27,9 @@ from micro_projects.proposals.proposal.models import Proposal
 
 
 def told(kind: str) -> ColumnElement[bool]:
-    """Build the SQL condition that a full notice of `kind` was posted since a `Proposal` entered its current state."""
+    """Build the SQL condition that a full public notice of `kind` was posted since a `Proposal` entered its current
+    state.
+    """
     return told_in_full(kind, Proposal.id).where(Notice.posted_at >= Proposal.state_since).exists()
 
 
@@ -38,16 +40,18 @@ def is_told(proposal_id: int, kind: str) -> bool:
 
 @built_once
 def _select_is_told(proposal_id: int, *, kind: str) -> Select[bool]:
-    """Build the query behind `is_told`."""
+    """Build the query for whether a full public notice of `kind` was posted since the proposal entered its current
+    state.
+    """
     return select(told(kind)).select_from(Proposal).filter_by(id=proposal_id)
 
 
 def d3_let_go() -> ScalarSelect[datetime | None]:
-    """Build a subquery for when D3 released a `Proposal`, which starts the approval deadline (P14); NULL until
-    then.
+    """Build a subquery for when the result notice (D3) ended for a `Proposal`, which starts the approval deadline
+    (P14); NULL until then.
 
-    A late-found objection to D1, D2 or D3 blocks it again and restarts the deadline, unless that was already
-    published as overdue.
+    A late-found objection to any of its three notices blocks it again and restarts the deadline, unless that was
+    already published as overdue.
     """
     objected, listed = get_alias(Notice, "objected D3"), get_alias(NoticeSubject, "objected D3")
     objections = (
@@ -84,13 +88,15 @@ def d3_let_go() -> ScalarSelect[datetime | None]:
 
 
 def let_go(proposal_id: int) -> datetime | None:
-    """Return when the D3 notice released the proposal, or None if it has not."""
+    """Return when the result notice (D3) ended for the proposal, which starts its approval deadline; None if it has
+    not.
+    """
     return db.session.scalar(*_select_let_go(proposal_id))
 
 
 @built_once
 def _select_let_go(proposal_id: int) -> Select[datetime | None]:
-    """Build the query for when D3 released one proposal."""
+    """Build the query for when the result notice (D3) ended for one proposal, which starts its approval deadline."""
     return select(d3_let_go()).select_from(Proposal).filter_by(id=proposal_id)
 
 

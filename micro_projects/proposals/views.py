@@ -89,7 +89,7 @@ def listing(place: str, year: int) -> Any:
 
 
 def _parts(place: str, year: int, group: str, kind: str, counts: dict[str, int]) -> list[Any]:
-    """Return the list's status filter tabs as (label with count, URL, whether selected)."""
+    """Return the status filter tabs of a cycle's proposal list as (label with count, URL, whether selected)."""
 
     def to(part: str | None) -> str:
         """Return the list URL filtered by status group `part`."""
@@ -110,7 +110,7 @@ def _parts(place: str, year: int, group: str, kind: str, counts: dict[str, int])
 
 
 def _sorts(place: str, year: int, group: str, kind: str) -> list[Any]:
-    """Return the list's kind filter tabs as (label, URL, whether selected)."""
+    """Return the kind filter tabs of a cycle's proposal list as (label, URL, whether selected)."""
 
     def to(sort: str | None) -> str:
         """Return the list URL filtered by kind `sort`."""
@@ -197,7 +197,9 @@ def version(code: str, number: int) -> Any:
 
 @bp.app_template_global()
 def told_text(text: ProposalVersion | HasText | Text) -> Text:
-    """Return the `Text` to display for a version (with redactions), a draft or a plain `Text`."""
+    """Return the proposal text to display in a template, given a stored version (redactions are applied), a draft
+    or a plain `Text`.
+    """
     if isinstance(text, ProposalVersion):
         return withheld.redact_version(text)
     return text if isinstance(text, Text) else text.words

@@ -37,7 +37,9 @@ def draft(
     until_on: date,
     now: datetime,
 ) -> Partner:
-    """Create a draft partner agreement and notify the account `login`, which signs for the partner."""
+    """Create and return a draft agreement with a partner organisation, and notify the account `login`, which signs
+    for it.
+    """
     permit(by, "partner.draft", place.id, place.path)
     today = now.astimezone(ZONE).date()
     fits = today < until_on and from_on < until_on and until_on - from_on <= rules.LONGEST_TERM

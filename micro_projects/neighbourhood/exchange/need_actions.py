@@ -70,7 +70,9 @@ def register(
 
 
 def _sealed(person: int, text: str) -> bytes | None:
-    """Encrypt `text` with the person's key; return None if they have no key."""
+    """Encrypt the text of a resident's need with the key of the person with id `person`; return None if they have
+    no key.
+    """
     key = people.key_of(person)
     return people.vault().seal(key, WORDS, text) if key else None
 
@@ -126,9 +128,10 @@ def give_up(by: Actor, need: Need, reason: str, now: datetime) -> None:
 
 
 def put_back(by: Actor, need: Need, turn: str, reason: str, now: datetime) -> None:
-    """Remove the partner from a need, relist it and notify the resident.
+    """Take a resident's need away from the partner that claimed it, relist it and notify the resident.
 
-    `turn` is the history entry kind: ``give_up``, ``late`` or ``leave``.
+    `turn` is the reason recorded in the history: ``give_up``, ``late`` or ``leave`` (the partner's agreement
+    ended).
     """
     until = whole_days(now, rules.TO_TAKE) if turn == "leave" else now + rules.TO_TAKE
     _step(by, need, "give_up", now, until, turn=turn, text=reason)
@@ -253,7 +256,10 @@ def _step(
     text: str = "",
     behalf: int | None = None,
 ) -> None:
-    """Apply transition `act` to the need, set its next deadline and add a history entry."""
+    """Apply state transition `act` to a resident's need, set its next deadline and add a history entry.
+
+    `turn` overrides the entry's kind; `behalf` is the id of the resident a worker acts for.
+    """
     apply_transition(need, NEED, act, by=by, at=now, on_behalf_of=behalf)
     need.due_at = due_at
     _note(need, turn or act, now, text)

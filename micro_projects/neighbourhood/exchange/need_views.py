@@ -73,7 +73,9 @@ def need(code: str) -> Any:
 
 
 def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
-    """Render a need's page with the forms available to the viewer. Raises `Refused` (404) if they may not see it."""
+    """Render the page of a resident's need with the forms available to the viewer; `sent` holds a rejected form by
+    name. Raises `Refused` (404) if they may not see it.
+    """
     row, who = queries.need(code), get_actor_or_none()
     taker = db.session.get(Partner, row.partner_id) if row.partner_id else None
     own = who is not None and who.person_id == row.person_id
@@ -111,13 +113,20 @@ def _times_done(course: Sequence[NeedTurn]) -> int:
 
 
 def _proposal(row: Need, *, inside: bool) -> Proposal | None:
-    """Return the proposal made from the need, or None. An unsubmitted draft is returned only if `inside` is true."""
+    """Return the proposal made from a resident's need, or None.
+
+    An unsubmitted draft is returned only if `inside` is true (the viewer is that resident or a worker).
+    """
     made = db.session.get(Proposal, row.proposal_id) if row.proposal_id else None
     return made if made is not None and (inside or made.number is not None) else None
 
 
 def _forms(row: Need, sent: dict[str, Any], *, staff: bool, does: bool, replies: bool) -> dict[str, Any]:
-    """Return the forms the viewer can use now, by name, reusing a submitted form from `sent`."""
+    """Return the forms the viewer can use on a resident's need, by name, reusing a submitted form from `sent`.
+
+    The flags say whether the viewer is staff, represents the claiming partner (`does`) or may confirm completion
+    (`replies`).
+    """
     open_: dict[str, Callable[[], Any]] = {}
     if row.state == "registered" and staff:
         open_["listing"] = lambda: _listing(row, category=row.category)
@@ -136,7 +145,10 @@ def _listing(row: Need, **given: Any) -> forms.Listing:
 
 
 def _step(code: str, do: Callable[[Need, datetime], Any], form: Any = None, name: str = "") -> Any:
-    """Run `do` on the need in a write transaction, then redirect to its page or re-render it with the error."""
+    """Run `do` on the resident's need with this code in a write transaction, then redirect to its page.
+
+    On error, re-render the page with `form` under `name`.
+    """
     sent = {name: form} if name else {}
     return handle_form(
         form,

@@ -51,7 +51,7 @@ def need(code: str) -> Need:
 
 
 def _runs(on: date) -> ColumnElement[bool]:
-    """Build the SQL condition that an agreement is in force on the given day."""
+    """Build the SQL condition that a partner organisation's agreement is in force on the given day."""
     return and_(Partner.state == "in_force", Partner.from_on <= on, Partner.until_on > on)
 
 
@@ -146,7 +146,9 @@ class Standing(NamedTuple):
 
 
 def partners(place_id: int) -> list[Standing]:
-    """Return every signed agreement of a community with its completion counts, in signing order."""
+    """Return every signed partner agreement of a community, in signing order, with its counts of confirmed needs
+    and satisfied residents.
+    """
     return [Standing(*row) for row in db.session.execute(*_select_partners(place_id))]
 
 
@@ -171,7 +173,9 @@ def organisations(standings: Sequence[Standing]) -> list[Standing]:
 
 
 def turns_for(standings: Sequence[Standing]) -> list[rules.Turn]:
-    """Return the organisations' entries in the deputy chair rota. A renewal keeps the original position."""
+    """Return each partner organisation's (name, signing date, end date) for the rotation of the exchange's deputy
+    chair. A renewed agreement keeps its original position.
+    """
     ends = ((terms[0].partner, _current(terms).ended_at) for terms in _renewed(standings))
     return [
         rules.Turn(first.name, _day(first.signed_at), _day(ended) if ended else None)
@@ -323,9 +327,8 @@ def done_by(partner_id: int, before: int, limit: int) -> Sequence[Need]:
 
 
 def assembly(place_id: int, topic: str) -> str | None:
-    """Return the code of the newest council session with `topic` on its agenda, or None.
-
-    An exact match beats a prefix match.
+    """Return the code of the community's newest uncancelled council session with an agenda item starting with
+    `topic`, or None. An exact match is preferred.
     """
     query = (
         select(SubjectRow.code)

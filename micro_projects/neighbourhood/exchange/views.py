@@ -61,7 +61,9 @@ def exchange(place: str) -> Any:
 
 
 def _assembly(standings: list[queries.Standing], at: datetime) -> tuple[str, str]:
-    """Return the agenda topic of this half-year's assembly and the name of its deputy chair."""
+    """Return the agenda topic of this half-year's meeting of partner organisations, and the name of the one that is
+    its deputy chair.
+    """
     today = at.astimezone(ZONE).date()
     half = rules.half_of(today)
     topic = f"大邻里联盟{half.year}年{'下' if half.second else '上'}半年会议"  # zh only

@@ -26,7 +26,10 @@ def keep_turnout(by: Actor, round_: Round, counted: Counted, now: datetime) -> N
 
 
 def _rows(round_id: int, part: str, cells: dict[str, Cell]) -> Sequence[TurnoutCell]:
-    """Build the turnout rows of one breakdown, leaving `voted` empty in suppressed cells."""
+    """Build the turnout rows of a voting round for the breakdown `part` (``all``, ``grid`` or ``age``).
+
+    `voted` is None in cells suppressed for privacy.
+    """
     hidden = rules.hidden(cells) if part != "all" else ()
     return [
         TurnoutCell(

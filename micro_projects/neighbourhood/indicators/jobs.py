@@ -15,7 +15,7 @@ from micro_projects.voting.rounds.models import Round
 
 
 def over(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each finished round whose turnout is not stored yet."""
+    """Yield a scheduled job item for each finished voting round whose turnout is not stored yet."""
     for round_id, since in queries.uncounted():
         yield Due(str(round_id), since)
 

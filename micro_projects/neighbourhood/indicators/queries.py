@@ -69,13 +69,19 @@ def of_year(year: int, also_before: str = "") -> Sequence[Year]:
 
 @built_once
 def _of_year(code: str, *, year: int) -> Executable:
-    """Build the indicator query for one year, binding only adjacent years as each adds a dozen parameters."""
+    """Build the query for all communities' performance indicators in `year`, plus the previous year's for the
+    community `code`. Only adjacent years are bound, as each adds a dozen parameters.
+    """
     known = range(year - 1, year + 2) if year in YEARS else YEARS
     return _select(known, (Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == code)))
 
 
 def _select(years_: range, *conditions: ColumnElement[bool]) -> Executable:
-    """Build the query for indicator counts, one row per cycle matching `conditions`."""
+    """Build the query for performance indicator counts, one row per cycle matching `conditions`.
+
+    Selects cycle id, community code, both names, year and the counts; `years_` are the years whose date ranges are
+    bound.
+    """
     return (
         select(Cycle.id, Place.code, Place.name, Place.name_en, Cycle.year, *_counts(years_).values())
         .join(_HERE, _HERE.id == Cycle.id)
@@ -101,7 +107,7 @@ def _read(rows: Sequence[Any]) -> Sequence[Year]:
 
 
 def _name_totals(totals: Totals) -> dict[str, int]:
-    """Key a year's sums by indicator code, in fen."""
+    """Return a budget cycle's financial totals in fen, keyed by performance indicator code."""
     amounts = {
         "granted": totals.public,
         "contributed": totals.contributed,
@@ -133,7 +139,9 @@ _HERE = get_alias(SubjectRow, "of the cycle at hand")
 
 @lru_cache(maxsize=4)
 def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
-    """Build the count subqueries by indicator key, each correlated with the outer query's cycle."""
+    """Build the count subqueries behind the performance indicators, by indicator code (``of_<code>`` for a
+    denominator). Each is correlated with the outer query's cycle.
+    """
     decided = and_(Notice.cycle_id == Cycle.id, Objection.state.in_(("upheld", "settled")))
     # An urgent proposal becomes a project before the council decides on it.
     born = select(Project.id).where(Project.proposal_id == Proposal.id).correlate(Proposal).exists()
@@ -223,7 +231,7 @@ def _days(cycle_ids: Sequence[int]) -> dict[int, list[int]]:
 
 @built_once
 def _select_days(cycle_ids: Sequence[int]) -> Select[int | None, datetime | None, date | None]:
-    """Build the query for submission and first-use dates of the cycles' accepted projects."""
+    """Build the query for (cycle id, proposal submission time, first day of use) of the cycles' accepted projects."""
     return (
         select(SubjectRow.cycle_id, Proposal.submitted_at, Project.in_use_on)
         .join(SubjectRow, SubjectRow.id == Project.id)
@@ -263,7 +271,10 @@ def cells(place_code: str, year: int) -> Sequence[Shown]:
 
 @built_once
 def _cells(code: str) -> Executable:
-    """Build the query for the turnout cells of the latest valid round of the cycle with this code."""
+    """Build the query for the turnout breakdown of the latest valid voting round in the cycle with this code.
+
+    Selects breakdown, key, grid name, eligible voters and votes.
+    """
     newest = select(func.max(Round.id)).join(SubjectRow, SubjectRow.id == Round.id)
     cycle = aliased(SubjectRow)
     newest = newest.join(cycle, cycle.id == SubjectRow.cycle_id)

@@ -139,7 +139,9 @@ class Value(NamedTuple):
 
 
 def enough(counts: Mapping[str, int]) -> dict[str, int]:
-    """Return `counts` without the indicators based on fewer than `FEWEST` people."""
+    """Return the indicator `counts` without those based on individuals' answers (service ratings) where too few
+    people answered to publish them.
+    """
     few = {code for code in OF_PEOPLE if counts.get(f"of_{code}", 0) < FEWEST}
     return {code: number for code, number in counts.items() if code.removeprefix("of_") not in few}
 

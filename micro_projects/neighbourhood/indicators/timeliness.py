@@ -31,7 +31,10 @@ def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bo
 
 @built_once
 def _select_postings(cycle_ids: Sequence[int]) -> Select[int, datetime, str, datetime | None]:
-    """Build the query for the cycles' timed notices, with the time each was first posted on paper."""
+    """Build the query for the cycles' public notices that have an end date.
+
+    Selects cycle id, publication time, calendar version and when the notice was first posted on paper.
+    """
     first = select(func.min(PostingReport.at)).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     query = select(Notice.cycle_id, Notice.posted_at, Notice.calendar_version, first)
     return query.where(Notice.cycle_id.in_(cycle_ids), Notice.ends_at.is_not(None))
@@ -49,9 +52,8 @@ def check_milestones(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[
 
 @built_once
 def _select_milestones(cycle_ids: Sequence[int]) -> Select[int | None, date, datetime | None]:
-    """Build the query for submitted, verified and overdue milestones.
-
-    Those paused or dropped in time never become overdue.
+    """Build the query for (cycle id, due date, verification time) of submitted, verified and overdue contract
+    milestones. Those paused or dropped in time never become overdue.
     """
     overdue = exists().where(
         Wait.project_id == Contract.project_id,

@@ -49,7 +49,7 @@ def lines(edition_id: int) -> Sequence[ListLine]:
 
 
 def lines_but(edition_id: int, codes_: Collection[str], most: int) -> Sequence[ListLine]:
-    """Return the first `most` lines of an edition whose codes are not in `codes_`."""
+    """Return the first `most` lines of a duty or service list edition whose codes are not in `codes_`."""
     query = select(ListLine).where(ListLine.edition_id == edition_id, ListLine.code.not_in(codes_))
     return db.session.scalars(query.order_by(ListLine.id).limit(most)).all()
 
@@ -61,14 +61,13 @@ def duties(path: str) -> Sequence[ListLine]:
 
 
 def line(line_id: int | None) -> ListLine | None:
-    """Return the list line with this id, or None."""
+    """Return the duty or service list line with this id, or None."""
     return db.session.get(ListLine, line_id) if line_id is not None else None
 
 
 def by_code(code: str) -> tuple[ListLine, ListEdition, Place, bool]:
-    """Return the newest line with this code, its edition, its area and whether it has since been removed.
-
-    Raises `Refused` (404) if there is none.
+    """Return (line, list edition, area, whether it has since been removed) for the newest duty or service list line
+    with this code. Raises `Refused` (404) if there is none.
     """
     later = get_alias(ListEdition, "later")
     gone = exists().where(

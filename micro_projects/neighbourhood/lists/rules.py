@@ -75,7 +75,9 @@ def _score(text: str, line: Line) -> float:
 
 
 def coded(place: str, kind: str, names: Sequence[str], known: Mapping[str, str]) -> list[str]:
-    """Return a line code for each name: its existing one from `known`, or else the next unused."""
+    """Return a stable code, such as ``FT-LH-S3``, for each name in a duty or service list: its existing one from
+    `known`, or else the next unused.
+    """
     start = f"{place}-{LETTERS[kind]}"
     taken = max((int(code.removeprefix(start)) for code in known.values()), default=0)
     codes = []

@@ -145,7 +145,10 @@ def bring_post(place: str, kind: str) -> Any:
 def _taken_over(
     here: Place, kind: str, entries: Sequence[Entry], form: ListFile, understood: ImportPreview, token: str
 ) -> Any:
-    """Publish the imported entries if their preview was confirmed; otherwise render the preview."""
+    """Publish an imported duty or service list and redirect to it if the user confirmed its preview.
+
+    Otherwise render the preview, or the upload form with the error.
+    """
     try:
         with publish() as at:
             actions.publish(get_actor(), here, kind, entries, at)

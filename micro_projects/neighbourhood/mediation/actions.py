@@ -180,8 +180,8 @@ def note(mediation: Mediation, act: str, by: int | None, now: datetime, text: st
 
 
 def step(mediation: Mediation, act: str, now: datetime, due_at: datetime | None = None) -> None:
-    """Apply transition `act` with an anonymous audit entry and set the next deadline (key destruction, if the case
-    ends).
+    """Apply state transition `act` to a mediation with an anonymous audit entry, and set its next deadline to
+    `due_at`. If the case ends, the deadline is instead when its encryption key is destroyed.
     """
     apply_transition(mediation, MACHINE, act, by=UNNAMED, at=now)
     over = mediation.state in MACHINE.finals

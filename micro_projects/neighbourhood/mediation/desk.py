@@ -24,9 +24,8 @@ LINES = {
 
 
 def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...]]]:
-    """Build the queries for the actor's confidential tasks; each selects kind, token, an empty title and deadline.
-
-    `own` is the keyed hash of the actor's id.
+    """Build the task list queries for the actor's mediations and legal questions; each selects kind, token, an
+    empty title and deadline. `own` is the keyed hash of the actor's id.
     """
     own = sealing.hash_person_id(actor.id) if own is None else own
     cases = (

@@ -20,7 +20,7 @@ _A_TERM_ENDED = exists().where(RoleHolding.role.in_(rules.OFFICES), RoleHolding.
 
 
 def out_of_office(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each mediation whose mediator's term has ended."""
+    """Yield a scheduled job item for each mediation whose mediator's term of office has ended."""
     for part in queries.out_of_office(now):
         yield Due(f"{part.mediation_id}:{part.id}", now)
 

@@ -16,7 +16,9 @@ URL = "/private"
 
 
 def tell(people: Iterable[int | None], now: datetime) -> None:
-    """Send `people` a generic notification that one of their confidential cases has an update."""
+    """Send `people` a notification, without any details, that one of their mediations or legal questions has an
+    update.
+    """
     inbox.press(people, build_message(WAITS), URL, now)
 
 

@@ -131,7 +131,10 @@ def mine(person_id: int, before: int = 0) -> paging.Page[tuple[Mediation, Mediat
 
 
 def _own(person_id: int, before: int = 0, limit: int | None = None) -> list[tuple[Mediation, MediationPart]]:
-    """Return a person's (mediation, participant) pairs whose keys still exist, newest first."""
+    """Return the (mediation, participant) pairs of a person's cases, newest first, with ids below `before`.
+
+    Leaves out erased cases and those where they are a rejected or merely proposed mediator.
+    """
     query = (
         select(Mediation, MediationPart)
         .join(MediationPart, MediationPart.mediation_id == Mediation.id)
@@ -240,7 +243,9 @@ def counsel_for(asker: int, place: Place, now: datetime) -> bool:
 
 
 def kept_too_long(now: Moment) -> ColumnElement[bool]:
-    """Build the SQL condition for questions past retention that an earlier release left without a deadline."""
+    """Build the SQL condition for legal questions past their retention period that an earlier release left without
+    an erasure deadline.
+    """
     kept = LegalQuestion.due_at.is_(None) & LegalQuestion.key.is_not(None)
     return kept & (LegalQuestion.asked_at <= now - rules.FORGOTTEN)
 

@@ -139,7 +139,9 @@ OWN_QUESTION = Refusal(
 
 
 def outcome(state: str) -> str:
-    """Return the `OUTCOMES` key under which a final state is counted."""
+    """Return the outcome under which a mediation's final state is counted publicly: ``kept``, ``broken`` or
+    ``silent`` if an agreement was signed, otherwise ``none``.
+    """
     return state if state in OUTCOMES else "none"
 
 

@@ -31,7 +31,9 @@ def seal(key: bytes | None, said: dict[str, Any]) -> bytes:
 
 
 def opened(key: bytes | None, sealed: bytes | None) -> dict[str, Any]:
-    """Decrypt a value written by `seal`; return an empty dictionary if the key or value is None."""
+    """Decrypt a dictionary stored for a mediation or legal question with the case's data key; return an empty one
+    if the key or value is None.
+    """
     if key is None or sealed is None:
         return {}
     found: dict[str, Any] = json.loads(people.vault().open(key, BOUND, sealed))

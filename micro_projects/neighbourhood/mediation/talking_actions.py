@@ -131,14 +131,14 @@ def _require_asked(case: Case, state: str) -> None:
 
 
 def _ask_anew(case: Case) -> None:
-    """Clear the participants' answers before a new question."""
+    """Clear the mediation participants' stored yes/no answers before a new question is put to them."""
     for part in case.parts:
         part.said = None
     db.session.flush()
 
 
 def _all_said(case: Case) -> bool:
-    """Return whether both parties answered yes."""
+    """Return whether both parties to the mediation answered yes to the pending question."""
     db.session.flush()
     return all(part.said for part in case.parts if part.part in rules.PARTIES)
 

@@ -168,7 +168,10 @@ def _yes() -> bool:
 
 
 def _step(token: str, do: Callable[[Case, datetime], None], form: Any = None, name: str = "") -> Any:
-    """Run `do` on the case in a write transaction, then redirect to its page or re-render it with the error."""
+    """Run `do` on the mediation with this token in a write transaction, then redirect to its page.
+
+    On error, re-render the page with `form` under `name`.
+    """
     return handle_form(
         form,
         lambda at: do(queries.case(get_actor(), token), at),
@@ -178,7 +181,9 @@ def _step(token: str, do: Callable[[Case, datetime], None], form: Any = None, na
 
 
 def _answer(token: str, give: Callable[[Actor, Case, bool, datetime], None]) -> Any:
-    """Handle a yes/no submission by calling `give`, unless the question changed since the page was loaded."""
+    """Handle a party's yes/no answer in a mediation by calling `give`, unless the proposed mediator or agreement
+    changed since the page was loaded.
+    """
 
     def do(case: Case, at: datetime) -> None:
         """Check that the question is unchanged and record the answer."""

@@ -85,9 +85,8 @@ def speaking(
     stranger: Stranger | None = None,
     resident: RollEntry | None = None,
 ) -> Speaking:
-    """Check permissions and the posting limit, and return who is reporting.
-
-    A `stranger` gets a person record and tracking code.
+    """Check the permission and posting limit for reporting a problem; return (reporter, assisting worker, whether
+    the text is public at once). A `stranger`, who has no account, gets a person record and tracking code.
     """
     permit(by, "matter.report", place_id, path)
     helped = resident is not None or stranger is not None
@@ -101,7 +100,9 @@ def speaking(
 
 
 def take_down(made: Matter, who: Speaking, text: str, photo: Prepared | None, now: datetime) -> None:
-    """Store the reporter's text and photo as the first history entry of a service request."""
+    """Store the reporter's text and photo as the first history entry of the service request `made`, register it for
+    moderation and write the audit entry.
+    """
     reporter, helper, shown = who
     made.helper_id = helper.id if helper else None
     alt = " ".join(text.split())  # the report doubles as the photo's alt text
@@ -121,7 +122,9 @@ def take_down(made: Matter, who: Speaking, text: str, photo: Prepared | None, no
 
 
 def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
-    """Open a service request for a project that residents judged ineffective, unless one is already open."""
+    """Open and dispatch a service request for a project that residents judged ineffective, and notify the person
+    who wanted the project. Does nothing if one is already open.
+    """
     if queries.has_open(project.id, "unsolved"):
         return
     made = _register(project, "unsolved", "other", _wanted_by(project), None, now)

@@ -24,9 +24,8 @@ from micro_projects.web.i18n.messages import build_message
 
 
 def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> None:
-    """Mark service requests overdue, publish this and escalate them.
-
-    All must share a role, duty, area and deadline.
+    """Mark service requests overdue, publish this, escalate them and notify their reporters; a contractor that
+    ignored a defect is suspended. All must share a role, duty, area and deadline.
     """
     require(matters, rules.NOT_DUE)
     first = matters[0]

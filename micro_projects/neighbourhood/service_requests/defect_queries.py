@@ -34,7 +34,9 @@ def defects_passed_on(project_id: int) -> list[tuple[Matter, datetime | None]]:
 
 @built_once
 def _select_defects_passed_on(project_id: int) -> Select[Matter, datetime]:
-    """Build the query behind `defects_passed_on`."""
+    """Build the query for a project's open warranty defects, each with when it was last passed to the contractor
+    or, for a danger, reported by the contractor itself.
+    """
     its, own = (MatterTurn.matter_id == Matter.id, MatterTurn.act == "pass_on"), get_alias(Matter, "own")
     passed = select(func.max(MatterTurn.at)).where(*its)
     known = select(func.min(own.reported_at)).join(Contractor, Contractor.person_id == own.reporter_id)

@@ -37,9 +37,11 @@ def assign_all(
     *,
     anew: bool = True,
 ) -> None:
-    """Assign several service requests of one area, role and duty as `assign` does.
+    """Assign service requests of one area and duty to the role `office`, or above it if all its holders are
+    recused; set their deadlines and notify the handlers.
 
-    Large batches send one summary notification.
+    `reporters` holds person ids by request id. With `anew` false, the deadline does not restart if the role is
+    unchanged. Large batches send one summary notification.
     """
     first, limits = matters[0], dict[str, datetime]()
     found = queries.holders(first.path, first.firm_id, now, in_grid=first.grid_id is not None)
@@ -66,8 +68,9 @@ def assign_all(
 
 
 def invite(matter: Matter, office: str, by: Actor, now: datetime) -> bool:
-    """Ask another level to assist with a service request; return False if that falls to the role already handling
-    it.
+    """Ask the administrative level `office` to assist with a service request, notify its staff and return True.
+
+    Return False, doing nothing, if that falls to the role already handling the request.
     """
     found = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
     aside = apart(matter, found.names)

@@ -13,7 +13,7 @@ from micro_projects.neighbourhood.service_requests.rules import HOLDING
 
 
 def joinable(matter: Matter) -> Select[Matter, str]:
-    """Build a query for the requests that `matter` can be merged into, each with its public report text.
+    """Build a query for the service requests that `matter` can be merged into, each with its public report text.
 
     A request that blocks a project's retention or clean closure merges only into one that does too. Integrity
     complaints merge only with each other, and dangers keep their one-day deadline. Hidden or unreviewed text is
@@ -23,18 +23,18 @@ def joinable(matter: Matter) -> Select[Matter, str]:
 
 
 def is_joinable(matter: Matter, other: Matter) -> bool:
-    """Return whether `matter` can be merged into `other`."""
+    """Return whether the service request `matter` can be merged into `other` as a duplicate."""
     return db.session.scalar(joinable(matter).where(Matter.id == other.id)) is not None
 
 
 def is_like(matter: Matter, other: Matter) -> bool:
-    """Return whether `matter` could be merged into `other`, ignoring deadlines."""
+    """Return whether the service request `matter` could be merged into `other` as a duplicate, ignoring deadlines."""
     return db.session.scalar(_like(matter).where(Matter.id == other.id)) is not None
 
 
 def _keeps_limit_of(matter: Matter) -> ColumnElement[bool]:
-    """Build the SQL condition that merging does not extend the deadline of `matter` or take a defect from its
-    contractor.
+    """Build the SQL condition that merging the service request `matter` into another neither extends its deadline
+    nor takes a defect from its contractor.
     """
     in_time = Matter.due_at <= matter.due_at if matter.due_at else false()
     if matter.office == "contractor":

@@ -140,7 +140,9 @@ def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[Matter
 
 
 def confided_to(turn_id: int) -> set[int | None] | None:
-    """Return the ids of workers who may know who wrote an integrity complaint entry; None for other topics."""
+    """Return the ids of workers who may know who wrote this history entry of an integrity complaint; None if the
+    service request has another topic.
+    """
     query = select(MatterTurn.helper_id).join(Matter, Matter.id == MatterTurn.matter_id)
     return set(db.session.scalars(query.where(MatterTurn.id == turn_id, Matter.topic == "honesty"))) or None
 
@@ -187,8 +189,8 @@ def _lines(
 
 
 def around(trouble: Matter, year: int) -> tuple[int, bool]:
-    """Return the number of requests merged into `trouble`, and whether the year's open cycle has urgent reserve
-    left.
+    """Return (number of service requests merged into `trouble`, whether the open cycle that pays in `year` has
+    urgent reserve money left).
     """
     paying = select_paying(trouble.place_id, year).with_only_columns(Cycle.id).correlate(None)
     reserves = select(Cycle.id).join(LedgerAccount, LedgerAccount.owner_id == Cycle.id)

@@ -63,7 +63,9 @@ class Looks(NamedTuple):
 
 
 def speaker(matter: Matter) -> tuple[Actor | None, Actor | None]:
-    """Return (reporter, assisting user) for the current browser session; both None if it acts for no reporter."""
+    """Return (reporter, assisting user) if the current browser session acts for a reporter of this service request;
+    otherwise (None, None).
+    """
     me, followed = get_actor_or_none(), visiting.followed()
     if me is None and followed is None:
         return None, None
@@ -84,7 +86,10 @@ def _at_counter(matter: Matter, me: Actor, resident: str) -> tuple[Actor | None,
 
 
 def looks(matter: Matter, unseen: bool) -> Looks:
-    """Return the current viewer's relationship to a service request. Runs no query for an anonymous visitor."""
+    """Return the current viewer's relationship to a service request: reporter, assistant, handler or reviewer.
+
+    `unseen` says that it has text awaiting review. Runs no query for an anonymous visitor.
+    """
     me = get_actor_or_none()
     return Looks(
         *speaker(matter),
@@ -202,7 +207,7 @@ WORDS = {
 
 
 def _course(matter: Matter, rows: Any, look: Looks) -> list[Turn]:
-    """Prepare history entries for display, blanking text and photos the viewer may not see."""
+    """Prepare a service request's history entries for display, blanking text and photos the viewer may not see."""
     said = [turn.id for turn in rows if turn.act in SAYS and turn.text]
     standing = conduct.load_moderation_status({"matter": said}) if said else {}
     pictures = files.by_ids(turn.file_id for turn in rows)

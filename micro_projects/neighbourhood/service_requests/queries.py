@@ -104,7 +104,9 @@ def complained(matter: Matter) -> str:
 
 
 def last_said(course: Sequence[MatterTurn]) -> int:
-    """Return the id of the latest report or denial with content, or 0; used as the version for optimistic locking."""
+    """Return the id of the latest report or denial with content in a service request's history, or 0. Used as the
+    version for optimistic locking.
+    """
     said = (one.id for one in course if one.act in ("report", "deny") and (one.text or one.file_id))
     return max(said, default=0)
 
@@ -129,7 +131,9 @@ def reporters_of(matters: Sequence[Matter]) -> dict[int, set[int]]:
 
 @built_once
 def _select_reporters_of(ids: Sequence[int]) -> Select[int | None, int | None, int]:
-    """Build the query for the reporters of requests merged or clustered into those with these ids."""
+    """Build the query for (merged-into id, cluster id, reporter id) of service requests merged or clustered into
+    those with these ids.
+    """
     query = select(Matter.joined_id, Matter.signal_id, Matter.reporter_id)
     return query.where(or_(Matter.joined_id.in_(ids), Matter.signal_id.in_(ids)))
 
@@ -194,7 +198,9 @@ def has_open(about_id: int, kind: str) -> bool:
 
 
 def said(ids: Sequence[int]) -> dict[int, ContributionText]:
-    """Return reporters' history entries as contributions for moderation, by entry id."""
+    """Return what reporters wrote in these service request history entries, for moderation: author, text, URL and
+    area by entry id.
+    """
     query = (
         select(MatterTurn, SubjectRow)
         .join(SubjectRow, SubjectRow.id == MatterTurn.matter_id)
@@ -207,13 +213,15 @@ def said(ids: Sequence[int]) -> dict[int, ContributionText]:
 
 
 def photo_of(turn_id: int) -> File | None:
-    """Return the photo attached to a history entry, or None."""
+    """Return the photo attached to a service request's history entry, or None."""
     query = select(File).join(MatterTurn, MatterTurn.file_id == File.id)
     return db.session.scalar(query.where(MatterTurn.id == turn_id))
 
 
 def photo_only_for() -> ColumnElement[int]:
-    """Build a SQL expression for the only person who may open a `File`: the reporter, if its report is hidden."""
+    """Build a SQL expression for the id of the only person who may open a service request's photo: its author if
+    moderation hid the report, otherwise NULL.
+    """
     beside = (MatterTurn.matter_id == File.subject_id, MatterTurn.file_id == File.id)
     return conduct.author_if_hidden("matter", MatterTurn.id, *beside)
 
@@ -311,7 +319,9 @@ def _to_answer(actor: Actor, limit: int) -> Select[Matter]:
 
 
 def _of_office(role: str, path: str) -> Iterator[ColumnElement[bool]]:
-    """Yield SQL conditions for requests that a role at `path` holds or was asked to assist with."""
+    """Yield SQL conditions for service requests that the staff `role` in the area `path` handles or was asked to
+    assist with.
+    """
     below = starts_with(SubjectRow.path, path)
     if role == "worker":
         in_grid = and_(Matter.grid_id.is_not(None), SubjectRow.path == path)
@@ -343,7 +353,9 @@ def unseen() -> ColumnElement[bool]:
 
 
 def stands() -> ColumnElement[bool]:
-    """Build the SQL condition that a request's report, or that of a request merged into it, is not hidden."""
+    """Build the SQL condition that moderation has not hidden a service request's report, or that of some request
+    merged into it.
+    """
     hidden = select(MatterTurn.matter_id).where(
         MatterTurn.id.in_(conduct.hidden_ids("matter")), MatterTurn.act == "report"
     )

@@ -58,12 +58,14 @@ def _require_reporter(by: Actor, matter: Matter, helper: Actor | None) -> None:
 
 
 def _move(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:
-    """Apply transition `act`, attributing it to the helper on the reporter's behalf if there is one."""
+    """Apply state transition `act` to a service request, attributing it to `helper` on the reporter's behalf if
+    there is one.
+    """
     apply_transition(matter, MACHINE, act, by=helper or by, at=now, on_behalf_of=by.id if helper else None)
 
 
 def _end(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:
-    """Apply the final transition `act`, clear the deadline and log the closure publicly."""
+    """End a service request with the final transition `act`, clear its deadline and log the closure publicly."""
     _move(by, helper, matter, act, now)
     matter.due_at = None
     db.session.flush()

@@ -34,7 +34,10 @@ def count_photo(address: str) -> None:
 
 
 def typed(code: str, address: str) -> int:
-    """Return the id of the person with this tracking code, or raise `Refused`. Only wrong codes are rate limited."""
+    """Return the id of the reporter without an account who has this tracking code, or raise `Refused`.
+
+    Wrong codes are rate limited by IP `address`.
+    """
     plain = base32.normalize_code(code)
     require(base32.is_valid_code(plain, rules.CODE_LENGTH), rules.MISTYPED, length=rules.CODE_LENGTH)
     person = queries.person_with(FOLLOW_CODE, plain)
@@ -56,7 +59,7 @@ def _count(limits: Mapping[str, int], refusal: Refusal) -> None:
 
 
 def follow(person_id: int) -> None:
-    """Remember in the session, for a limited time, that this browser acts for the person."""
+    """Remember in the session, for a limited time, that this browser acts for a reporter without an account."""
     session[_FOLLOWED] = [person_id, now().isoformat()]
 
 

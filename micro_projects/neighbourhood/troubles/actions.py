@@ -93,7 +93,7 @@ def _line(place: Place, text: str, duty: str) -> ListLine | None:
 
 
 def _located(place: Place, spot: Spot) -> tuple[tuple[int, int] | None, Place | None]:
-    """Return the position and the grid that contains it or was chosen.
+    """Return (coordinates, grid) for the location of a reported problem; either may be None.
 
     Raises `Refused` if either is outside the community.
     """

@@ -33,9 +33,9 @@ def helps(who: Actor, matter: Matter, turns: Sequence[MatterTurn]) -> bool:
 def offers(
     matter: Matter, who: Actor | None, turns: Sequence[MatterTurn], *, handles: bool, in_cycle: bool = True
 ) -> dict[str, Any]:
-    """Return the blank forms the viewer may use on a service request, by name.
-
-    `in_cycle` means an open cycle has urgent reserve.
+    """Return the extra blank forms the viewer may use on a service request (classify, ask for help, request funding
+    and so on), by name. `handles` means the viewer is its handler; `in_cycle` that an open cycle has urgent reserve
+    money.
     """
     found: dict[str, Any] = {}
     if who is None:

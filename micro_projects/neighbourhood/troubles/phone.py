@@ -43,7 +43,10 @@ def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
 
 
 def page(matter: Matter, who: Actor) -> str:
-    """Render the offline answer form. Only the handler sees the report text, and never hidden text."""
+    """Render the mobile page for answering a service request offline.
+
+    Only the handler sees the report text, and never hidden text.
+    """
     theirs = matter.state == "dispatched" and handles(who, matter)
     course = queries.load_history(matter)
     turns = [one for one in course if theirs and one.act in ("report", "deny") and one.text]

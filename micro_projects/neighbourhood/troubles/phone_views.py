@@ -29,7 +29,7 @@ def send_answer(code: str) -> Any:
     matter, form = queries.matter(code), Answer()
 
     def write(at: datetime) -> Ids:
-        """Save the answer and return the id of its history entry as the last of three record ids."""
+        """Save the answer to the service request and return (None, None, id of its new history entry)."""
         require_unchanged(queries.last_said(queries.load_history(matter)))
         photo, alt = form.photo.prepared, form.alt.data or ""
         handling_actions.answer(get_actor(), matter, form.text.data, at, photo=photo, alt=alt)

@@ -114,7 +114,9 @@ class Turn(Protocol):
 
 
 def open_parts(turns: Iterable[Turn]) -> list[str]:
-    """Return the levels that were asked to assist and have not replied, in the order asked."""
+    """Return the administrative levels that, by a service request's history `turns`, were asked to assist and have
+    not replied, in the order asked.
+    """
     left: dict[str, None] = {}
     for turn in turns:
         if turn.act == "invite":
@@ -125,5 +127,5 @@ def open_parts(turns: Iterable[Turn]) -> list[str]:
 
 
 def step_at(state: str) -> int:
-    """Return how many of the six handling steps are complete in `state`."""
+    """Return how many of the six steps on a service request's progress bar are complete in `state`."""
     return _AT.get(state, len(STEPS))

@@ -27,8 +27,8 @@ from micro_projects.web.access import permit
 
 
 def watch(matter: Matter, now: datetime) -> Matter | None:
-    """Create and return a cluster if enough people recently reported the same duty as `matter`; otherwise return
-    None.
+    """Merge recent service requests about the same duty as `matter` into a new, dispatched cluster request if
+    enough people reported it. Return the cluster, or None.
     """
     line = lists.line(matter.line_id)
     if line is None:
@@ -59,7 +59,9 @@ def watch(matter: Matter, now: datetime) -> Matter | None:
 
 
 def _alike(matter: Matter, now: datetime) -> Sequence[Matter]:
-    """Return the community's unanswered requests for the same duty that were recently reported or joined."""
+    """Return the unanswered service requests in `matter`'s community about the same duty list line that were
+    recently reported or joined.
+    """
     since, neighbour = now - rules.SIGNAL_WITHIN, get_alias(Matter, "neighbour")
     joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.reported_at > since)
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
@@ -96,13 +98,13 @@ def _bring(matter: Matter, signal: Matter, now: datetime) -> None:
 
 
 def _move_along(matter: Matter) -> None:
-    """Repoint the requests merged into `matter` at its own merge target, so that no chain forms."""
+    """Repoint the service requests merged into `matter` at its own merge target, so that no chain forms."""
     db.session.execute(update(Matter).where(Matter.joined_id == matter.id).values(joined_id=matter.joined_id))
 
 
 def select_left_behind() -> Select[int, datetime]:
-    """Build a query for clustered requests that still have other requests merged into them, with when they were
-    clustered.
+    """Build a query for (id, time clustered) of service requests that were merged into a cluster of similar reports
+    but still have others merged into them.
     """
     neighbour = get_alias(Matter, "neighbour")
     behind = select(neighbour.id).where(neighbour.joined_id == Matter.id).exists()
@@ -110,14 +112,19 @@ def select_left_behind() -> Select[int, datetime]:
 
 
 def gather(by: Actor, matter: Matter, now: datetime) -> None:
-    """Move the requests merged into `matter` to its cluster. Called by the scheduler."""
+    """Move the service requests merged into `matter` to the cluster of similar reports that it joined.
+
+    Called by the scheduler.
+    """
     permit(by, "matter.gather", matter.place_id, matter.path)
     _move_along(matter)
     journal.write_audit_entry(by, "matter.gather", matter.ref, now)
 
 
 def in_charge(signal: Matter, now: datetime) -> list[str]:
-    """Return the names of the people responsible for a cluster: the assigned role and the level above."""
+    """Return the names of the staff responsible for a cluster of similar service requests: holders of its assigned
+    role and of the level above.
+    """
     found = queries.holders(signal.path, None, now)
     offices = (signal.office, ABOVE[signal.office])
     return [found.names[person] for office in offices for person in sorted(found.by_office.get(office, ()))]

@@ -58,7 +58,9 @@ def order(
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
-    """Create the urgent project when its notice (E8) is released, or resume the requests if the council refused it."""
+    """Handle the end of an urgent order's public notice (kind E8): create the project and close its service
+    requests, or resume them if the council refused it. Other notice kinds are ignored.
+    """
     if kind != "E8":
         return
     proposal = proposals.by_id(subject_id)

@@ -51,8 +51,8 @@ class Promise:
 
 
 def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime) -> WrittenPromise:
-    """Store and return a consent or commitment for the proposal's current version, and publish it without
-    signatures.
+    """Store and return a site owner's written consent or a maintenance commitment for the proposal's current
+    version, and publish it without signatures.
     """
     permit(by, "proposal.condition", proposal.place_id, proposal.path)
     require(proposal.state in condition_rules.OPEN, condition_rules.CONDITIONS_FIXED)
@@ -85,7 +85,9 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
 
 
 def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason: str, now: datetime) -> None:
-    """Revoke a consent or commitment before the ballot is frozen, publish the reason and notify the author."""
+    """Revoke a proposal's site consent or maintenance commitment before the ballot is frozen, publish the reason
+    and notify the author.
+    """
     permit(by, "proposal.withdraw_condition", proposal.place_id, proposal.path)
     require(proposal.state in condition_rules.OPEN, condition_rules.CONDITIONS_FIXED)
     require(row.withdrawn_at is None, condition_rules.WITHDRAWN)

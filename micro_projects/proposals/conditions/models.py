@@ -174,7 +174,9 @@ _LAWFUL = (
 
 
 def _promised(kind: str) -> str:
-    """Return trigger SQL that is true if the newest promise of `kind` is unrevoked and covers the current version."""
+    """Return trigger SQL that is true if a proposal's newest site consent or maintenance commitment (`kind`) is
+    unrevoked and covers its current version.
+    """
     return (
         "EXISTS (SELECT 1 FROM written_promise w WHERE w.version = NEW.version AND w.withdrawn_at IS NULL "  # noqa: S608 # nosec B608 - ours
         f"AND w.id = (SELECT MAX(n.id) FROM written_promise n WHERE n.proposal_id = NEW.id AND n.kind = '{kind}'))"

@@ -39,7 +39,9 @@ def load_conditions(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
 
 @built_once
 def _rows_of(ids: Sequence[int]) -> Executable:
-    """Build the union query for the newest risk assessments, promises and legality opinions of these proposals."""
+    """Build the union query for the records behind these proposals' ballot conditions: the newest risk assessment,
+    site consent, maintenance commitment and legality opinion.
+    """
     legality = (
         [proposal_hooks.select_legality_opinions(ids)]
         if proposal_hooks.select_legality_opinions.is_implemented()
@@ -61,15 +63,16 @@ def risk_stands(proposal: Proposal) -> bool:
 
 
 def freeze_by(cycle: Cycle) -> datetime | None:
-    """Return the earliest time the cycle's ballot may be frozen, or None before its first D2 notice (P10)."""
+    """Return the earliest time the cycle's ballot may be frozen, or None before its first deliberation notice (D2)
+    is posted (P10).
+    """
     first = queries.first_notice(cycle.id, "D2")
     return freezes(cycle, first.posted_at if first else None)
 
 
 def freezes(cycle: Cycle, first_d2: datetime | None, calendar: int = 0) -> datetime | None:
-    """Compute the ballot freeze time from the first D2 notice, or None without one.
-
-    `calendar` is a calendar edition.
+    """Return when a cycle's ballot may be frozen: some working days after its first deliberation notice was posted
+    at `first_d2`; None without one. `calendar` is the edition of the working-day calendar.
     """
     if first_d2 is None:
         return None

@@ -40,7 +40,9 @@ class _Waits(NamedTuple):
 
 
 def _waiting() -> list[_Waits]:
-    """Return the advanced proposals of open cycles that have a D2 notice."""
+    """Return (proposal id, waiting since, cycle, time of its first deliberation notice) for proposals that the
+    council advanced to the ballot, in open cycles with such a notice.
+    """
     first = select(func.min(Notice.posted_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D2")
     posted = first.correlate(Cycle).scalar_subquery()
     query = (
@@ -54,9 +56,8 @@ def _waiting() -> list[_Waits]:
 
 
 def soon(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each advanced proposal that reached a reminder day.
-
-    If both were missed, only the later one.
+    """Yield a scheduled job item for each proposal awaiting the ballot whose author is due a reminder about missing
+    signed documents. If both reminder days were missed, only the later counts.
     """
     waiting = _waiting()
     done = queries.done_keys(JOB_NAME) if waiting else set()

@@ -91,7 +91,8 @@ def confirm_risk(by: Actor, proposal: Proposal, now: datetime) -> RiskAssessment
 
 
 def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
-    """Return the code of a completed hearing that counts for the proposal's risk assessment, or an empty string.
+    """Return the code of a completed public hearing that counts for the proposal's risk assessment, or an empty
+    string.
 
     The hearing must concern the assessed text or a later one. A confirmation inherits its hearing; a fresh
     assessment (`anew`) of a text that had no hearing does not.

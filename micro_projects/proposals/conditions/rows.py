@@ -48,13 +48,15 @@ _DEFAULTS: dict[str, Any] = {
 
 
 def columns(proposal_id: Any, kind: Any, **given: Any) -> list[ColumnElement[Any]]:
-    """Return the labelled columns for one branch of the conditions UNION, filling in defaults."""
+    """Return the labelled columns for one branch of the UNION that loads proposals' ballot conditions, with
+    defaults for those not `given`.
+    """
     every = {"proposal_id": proposal_id, "kind": kind, **_DEFAULTS, **given}
     return [every[name].label(name) for name in Row._fields]
 
 
 def amount(column: Any) -> ColumnElement[int]:
-    """Build a SQL expression for a money column in fen, with `NONE` in place of NULL."""
+    """Build a SQL expression for a money column in fen, with -1 (`NONE`) in place of NULL."""
     return func.coalesce(cast(column, BigInteger), NONE)
 
 
@@ -103,7 +105,9 @@ def promises(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def standing(row: Row) -> Standing:
-    """Convert a row of the conditions query to a `Standing`."""
+    """Convert a row of the ballot conditions query to a `Standing`, the newest record of one condition of a
+    proposal.
+    """
     assert row.at is not None
     risk = row.kind == "risk"
     return Standing(

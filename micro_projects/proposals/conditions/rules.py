@@ -131,7 +131,7 @@ class Aspect:
 
     @property
     def applies(self) -> bool:
-        """Whether something may go wrong here."""
+        """Whether this risk aspect applies to the proposal, that is, has a likelihood above zero."""
         return self.likelihood > 0
 
     @property
@@ -199,11 +199,11 @@ class Line:
 
     @property
     def todo(self) -> str:
-        """Who must do what; empty when met."""
+        """The untranslated text saying who must do what to meet this ballot condition; empty when it is met."""
         return "" if self.met else TODO["hearing" if self.state == "hearing" else self.kind]
 
     def facts(self) -> dict[str, object]:
-        """Return the condition's status as facts for the D2 notice."""
+        """Return this ballot condition's status as JSON facts for the deliberation notice (D2)."""
         there = self.standing
         cost = there.yearly_cost if there else None
         return {
@@ -216,7 +216,9 @@ class Line:
 
 
 def state(known: Standing | None, version: int) -> str:
-    """Return a condition's status (a key of `STATES`) for a text version, given its newest record."""
+    """Return a ballot condition's status for a proposal's text `version`, given its newest record: ``met``,
+    ``missing``, ``withdrawn``, ``outdated``, ``against`` or ``hearing`` (one is still needed).
+    """
     if known is None:
         return "missing"
     if known.withdrawn:
@@ -229,7 +231,9 @@ def state(known: Standing | None, version: int) -> str:
 
 
 def lines(known: Mapping[str, Standing], version: int) -> list[Line]:
-    """Return the status of all four ballot conditions for a text version."""
+    """Return the status of a proposal's four ballot conditions (risk, legality, site consent, maintainer) for a
+    text version, given the newest record of each.
+    """
     return [Line(kind, state(known.get(kind), version), known.get(kind)) for kind in CONDITIONS]
 
 

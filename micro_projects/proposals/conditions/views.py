@@ -189,7 +189,9 @@ def promise_post(code: str, promise_kind: str) -> Any:
     form, proposal = PROMISES[promise_kind](), queries.by_code(code)
 
     def do(at: datetime) -> None:
-        """Record the promise unless the proposal's text changed since the page was loaded."""
+        """Record the site consent or maintenance commitment unless the proposal's text changed since the page was
+        loaded.
+        """
         require_unchanged(proposal.version)
         condition_actions.record_promise(
             get_actor(), proposal, _promise(promise_kind, form, proposal, at), at
@@ -205,7 +207,9 @@ def promise_post(code: str, promise_kind: str) -> Any:
 
 
 def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
-    """Store the uploaded document privately and return the form's values as a `Promise`."""
+    """Store the uploaded signed document privately and return the form's values as the details of a site consent or
+    maintenance commitment.
+    """
     file_id = None
     if form.document.prepared is not None:
         with force_chinese():
@@ -258,7 +262,7 @@ def take_back(code: str, promise_kind: str) -> Any:
     form, proposal = TakeBackForm(), queries.by_code(code)
 
     def do(at: datetime) -> None:
-        """Revoke the newest promise of this kind, or raise `Refused` if there is none."""
+        """Revoke the proposal's newest site consent or maintenance commitment, or raise `Refused` if there is none."""
         row = condition_queries.promise(proposal.id, promise_kind)
         require(row is not None, condition_rules.NO_CONDITION)
         assert row is not None

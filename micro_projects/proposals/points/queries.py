@@ -39,7 +39,9 @@ def of(codes: Sequence[str]) -> dict[str, Point]:
 
 
 def _points(query: Located, given: dict[str, Any]) -> dict[str, Point]:
-    """Run a position query and return the points by proposal code, omitting removed ones."""
+    """Run a query for proposals' map positions with the parameters `given`; return the points by proposal code,
+    omitting removed ones.
+    """
     rows = db.session.execute(query, given)
     points = [
         _as_drawn_now(Point(code, id_, lon, lat, grid or ""), set_on)
@@ -74,7 +76,10 @@ def _of_several(codes: Sequence[str]) -> Located:
 
 
 def _located() -> Located:
-    """Build the base query for each proposal's newest position and its community's current map."""
+    """Build the base query for each proposal's newest map position.
+
+    Selects proposal code, current map id, longitude, latitude, grid code and the id of the map it was set on.
+    """
     last = (
         select(func.max(ProposalPoint.id))
         .where(ProposalPoint.proposal_id == SubjectRow.id)

@@ -40,7 +40,10 @@ class Where(NamedTuple):
 
 
 def in_time(state: str, author: bool) -> Refusal | None:
-    """Return the reason the position cannot be set in `state`, or None if it can. `author` is false for a worker."""
+    """Return the reason a proposal's map position cannot be set in `state`, or None if it can.
+
+    `author` is false for a community worker.
+    """
     if state not in STATES:
         return TOO_LATE
     return AUTHOR_TOO_LATE if author and state not in BY_AUTHOR else None

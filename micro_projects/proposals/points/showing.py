@@ -34,7 +34,9 @@ class Located(NamedTuple):
 
 
 def located(rows: Sequence[Row], points: Mapping[str, Point]) -> Located | None:
-    """Return map markers and per-grid lists for the rows, or None if none has a position."""
+    """Return the map with numbered markers and per-grid lists for the proposals in `rows`, or None if none has a
+    position in `points`.
+    """
     known = [(row, points[row.code]) for row in rows if row.code in points]
     if not known:
         return None

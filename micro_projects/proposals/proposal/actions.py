@@ -226,7 +226,7 @@ def carry(
 
 
 def sound(proposal: Proposal, words: Text) -> Text:
-    """Return the normalised text for a new version.
+    """Validate and return the normalised text for a proposal's new version.
 
     Raises `Refused` if it is incomplete, over the cost cap or lacks a required survey.
     """

@@ -23,8 +23,8 @@ def newest(column: Any) -> ScalarSelect[Any]:
 
 
 def objected() -> ScalarSelect[Any]:
-    """Build a subquery for the D2 objections that blocked a `Proposal` at its deferral, as a string for `codes`, or
-    NULL.
+    """Build a subquery for the objections to the deliberation notice (D2) that blocked a `Proposal` when it was
+    deferred, as space-separated ``id:code`` pairs, or NULL.
     """
     each = cast(Objection.id, Text).concat(inline_literal(":")).concat(Objection.code)
     held = holds.select_at(Proposal.id, inline_literal("D2"), newest(JournalEntry.at))
@@ -32,15 +32,14 @@ def objected() -> ScalarSelect[Any]:
 
 
 def codes(objections: str) -> list[str]:
-    """Parse the string from `objected` into objection codes, oldest first."""
+    """Parse space-separated ``id:code`` pairs of objections and return the codes, oldest first."""
     pairs = (one.partition(":") for one in objections.split())
     return [code for _id, _colon, code in sorted(pairs, key=lambda pair: int(pair[0]))]
 
 
 def let_go() -> ScalarSelect[Any]:
-    """Build a subquery for whether D2 had released a `Proposal` by its deferral.
-
-    A notice older than the last council vote does not count.
+    """Build a subquery for whether the deliberation notice (D2) had ended for a `Proposal` by the time it was
+    deferred. A notice older than the last council vote does not count.
     """
     voted_since = exists().where(
         JournalEntry.subject_id == Proposal.id,

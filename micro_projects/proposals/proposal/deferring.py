@@ -77,7 +77,7 @@ def defer_left(cycle_id: int, now: datetime) -> None:
 
 
 def _runs_longer(cycle_id: int, now: datetime) -> bool:
-    """Return whether an ended result notice (D3) is about to be extended by the scheduler."""
+    """Return whether one of the cycle's ended result notices (D3) is about to be extended by the scheduler."""
     results = (one for one in notices.of_cycle(cycle_id) if one.kind == "D3")
     return any(gains_days(one, now) or runs_again(one, now) for one in results)
 

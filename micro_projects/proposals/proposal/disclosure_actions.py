@@ -156,7 +156,9 @@ def _supplements(
 
 
 def _answered(kind: str) -> bool:
-    """Return whether a notice of `kind` includes deliberation facts, which only D2 does."""
+    """Return whether a public notice of `kind` includes facts about the proposals' deliberation, which only the
+    deliberation notice (D2) does.
+    """
     return kind == "D2" and proposal_hooks.get_deliberation_facts.is_implemented()
 
 
@@ -187,8 +189,8 @@ def _in_force(ids: Sequence[int]) -> Select[int, int, bytes]:
 
 
 def may_begin(proposal: Proposal, now: datetime) -> bool:
-    """Return whether a proposal can enter deliberation: released by D1, no new version owed, and the phase has
-    started.
+    """Return whether a proposal can enter deliberation: it passed screening, its public notice (D1) has ended, no
+    new text is owed and the phase has started.
     """
     assert proposal.cycle_id is not None
     newest = notices.newest(proposal.id, "D1")
@@ -313,7 +315,10 @@ def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> N
 
 
 def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """Mark demands for a new version as met, and post a D1 supplement if the objection was against D1."""
+    """Mark the demands of upheld objections for a new proposal text as met by the current version.
+
+    Posts a supplementary notice if one was against the notice of proposals (D1).
+    """
     owed = [r for r in queries.pending_reruns(proposal.id) if r.version < proposal.version]
     if not owed:
         return

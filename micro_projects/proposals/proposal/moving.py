@@ -106,7 +106,9 @@ def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime
 
 
 def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
-    """Apply transition `act` to proposals in any states, batching log entries and notifications."""
+    """Apply state transition `act` to proposals that may be in different states, batching their log entries and
+    notifications.
+    """
     if not proposals:
         return
     by_state: dict[str, list[Proposal]] = {}

@@ -35,7 +35,9 @@ def owed(path: str, now: datetime) -> Owed:
 
 @built_once
 def _owed(path: str, now: datetime) -> Select[Proposal, datetime]:
-    """Build the query for overdue approvals and unratified urgent projects under `path`."""
+    """Build the query for (proposal, overdue since) of overdue approvals and unratified urgent projects in the area
+    at `path` and below.
+    """
     due = (DueWork.job == "proposal.approval_overdue") & (DueWork.key == approval_key())
     late = (Proposal.state == "selected") & (DueWork.due_at <= now)
     return (

@@ -257,7 +257,9 @@ def load_proposal_page(code: str, entry_id: int = 0, judge_id: int = 0) -> Propo
 
 @built_once
 def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*tuple[Any, ...]]:
-    """Build the query that selects every field of `ProposalPage`."""
+    """Build the single query for a proposal's page: the proposal with this code, its text, author, cycle and other
+    related data, in the order of `ProposalPage`.
+    """
     into, carried, copied, named = (aliased(SubjectRow) for _ in range(4))
     newest = select(func.max(Decision.id)).where(Decision.proposal_id == Proposal.id)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")

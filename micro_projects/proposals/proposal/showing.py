@@ -101,7 +101,9 @@ def state_words(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
 
 
 def _as_resolved(text: str, life: Sequence[dict[str, Any]]) -> str:
-    """Return `text`, or its variant if the timeline shows that the council or sub-district decided."""
+    """Return a proposal's status `text`, reworded if its timeline `life` shows that the council or sub-district
+    decided instead of a residents' vote.
+    """
     deciding = [row["act"] for row in life if row.get("act", "").startswith(DECIDING)]
     if text in BY_OFFICE and deciding and deciding[-1].endswith(OFFICE):
         return BY_OFFICE[text]
@@ -109,7 +111,9 @@ def _as_resolved(text: str, life: Sequence[dict[str, Any]]) -> str:
 
 
 def told(life: Sequence[dict[str, Any]]) -> dict[str, Any]:
-    """Return the timeline entry in which another package supplies the current status as ``now``, or an empty dict."""
+    """Return the first entry of a proposal's timeline `life` that carries a current status under the key ``now``,
+    or an empty dict.
+    """
     return next((row for row in life if "now" in row), {})
 
 
@@ -170,8 +174,8 @@ def open_acts(sheet: ProposalPage, actor: Actor | None, until: datetime | None, 
 
 
 def _may_appeal(sheet: ProposalPage, now: datetime) -> bool:
-    """Return whether an appeal against screening is still possible: until the first D1 ends, including outage
-    extensions.
+    """Return whether an appeal against a proposal's screening is still possible: until the first notice of
+    proposals (D1) ends, including outage extensions.
     """
     return sheet.d1_ends is None or now < sheet.d1_ends or is_appeal_extended(sheet, now)
 
@@ -218,7 +222,9 @@ def deadline(sheet: ProposalPage) -> datetime | None:
 
 
 def _end(sheet: ProposalPage, start: datetime, days: int) -> datetime:
-    """Return the deadline `days` working days after `start`, or its outage extension if later."""
+    """Return a proposal's deadline, `days` working days after `start`, or its extension after an outage if that is
+    later.
+    """
     until = add_working_days(start, days, places.edition(str(sheet.calendar or 0)))
     return max(until, lost_days.until_in(sheet.extended)) if sheet.extended else until
 

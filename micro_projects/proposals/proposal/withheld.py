@@ -48,7 +48,10 @@ def told_with_reason(version: ProposalVersion, screening: Screening | None) -> t
 
 
 def gone_of(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
-    """Return, for each version, its author's redacted strings. Runs no query if the community has no redactions."""
+    """Return, for each proposal version, the strings by its author that were redacted from public notices.
+
+    Runs no query if the community has no redactions.
+    """
     ids = [one.proposal_id for one in versions if one.any_withheld]
     proposals = queries.by_ids(ids) if ids else ()
     places = {place_id: withheld_words(place_id) for place_id in {one.place_id for one in proposals}}
@@ -57,7 +60,9 @@ def gone_of(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
 
 
 def without(text: Text, gone: Collection[str]) -> Text:
-    """Return the text with each free-text field found in `gone` replaced by `WITHHELD`."""
+    """Return the proposal text with each free-text field whose value is in `gone` (redacted strings) replaced by a
+    "withheld" placeholder.
+    """
     instead: dict[str, Any] = {name: WITHHELD for name in OWN_WORDS if getattr(text, name) in gone}
     return replace(text, **instead) if instead else text
 
@@ -75,7 +80,9 @@ def withheld_words(place_id: int, states: Sequence[str] = IN_FORCE) -> dict[int,
 
 
 def _named(facts: Mapping[str, Any], part: Mapping[str, str]) -> Iterator[tuple[str, int, str]]:
-    """Yield (proposal code, version, field) for each place in a notice's facts that refers to `part`."""
+    """Yield (proposal code, version number, field name) for each field in a public notice's JSON facts that refers
+    to the redacted text `part`.
+    """
     for one in [{**facts, "text": facts}] if "wish" in facts else facts.get("proposals", ()):
         fields = {**one.get("text", {}), "reason": one.get("reason")}
         for name in (*OWN_WORDS, "reason"):
@@ -84,7 +91,10 @@ def _named(facts: Mapping[str, Any], part: Mapping[str, str]) -> Iterator[tuple[
 
 
 def _words(named: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
-    """Return (author id, text) for each (proposal code, version, field)."""
+    """Look up each (proposal code, version number, field name) and return its (author id, text).
+
+    The field ``reason`` is the screening reason.
+    """
     if not named:
         return []
     query = (
@@ -103,8 +113,8 @@ def _words(named: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
 
 
 def _lacking(notice: Notice) -> list[tuple[int, str]]:
-    """Infer the redacted (author id, text) pairs of a notice whose facts are gone, from part sizes and the
-    remaining text.
+    """Return the (author id, text) pairs of proposal text redacted from a public notice whose facts were destroyed.
+    They are inferred from the byte sizes of its stored texts and those that remain.
     """
     sizes, there = redactions.own_words(notice.log_id, notice.log_index)
     texts = _shown(notice)
@@ -121,7 +131,10 @@ def _lacking(notice: Notice) -> list[tuple[int, str]]:
 
 
 def _shown(notice: Notice) -> list[tuple[int, ProposalVersion]]:
-    """Return (author id, version) for each text a notice printed. The first D1 includes rejected proposals."""
+    """Return (author id, proposal version) for each text that a public notice printed.
+
+    The first notice of proposals (D1) includes those rejected at screening.
+    """
     listed = select(SubjectRow).join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
     subjects = db.session.scalars(listed.where(NoticeSubject.notice_id == notice.id)).all()
     if any(one.kind == "round" for one in subjects):  # a result prints titles alone

@@ -62,7 +62,9 @@ def screen(
 
 
 def require_turn(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
-    """Raise `Refused` (403) unless the actor is the sub-district officer or the deadline `until` has passed."""
+    """Raise `Refused` (403) unless the actor may decide on the proposal yet: the sub-district officer always, the
+    district only after the deadline `until`.
+    """
     officer = by.holds(frozenset({"officer"}), proposal.path)
     require(officer or now >= until, rules.NOT_YET_OVERDUE, until=until)
 

@@ -187,7 +187,9 @@ def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def hashes(proposal: Proposal) -> list[bytes | None]:
-    """Return the text hashes that must match (invariant 3): current version, D2, D3 and the ballot if any."""
+    """Return the hashes of a proposal's text that must match for approval: current version, deliberation notice
+    (D2), result notice (D3) and the ballot if any. A missing notice gives None.
+    """
     chain = [
         queries.text_hash(proposal.id, proposal.version),
         queries.hash_in_notice(proposal.id, "D2"),
@@ -200,7 +202,9 @@ def hashes(proposal: Proposal) -> list[bytes | None]:
 
 
 def _require_not_held(proposal: Proposal) -> None:
-    """Raise `Refused` while an objection to D1 or D2 is open; upholding it after approval would have no effect."""
+    """Raise `Refused` while an objection to the proposal's first (D1) or deliberation (D2) notice is open;
+    upholding it after approval would have no effect.
+    """
     held = notices.open_objections(proposal.id, "D1") + notices.open_objections(proposal.id, "D2")
     require(held == 0, HELD, open=held)
 

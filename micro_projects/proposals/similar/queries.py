@@ -55,7 +55,10 @@ def _of_place(place_id: int) -> Having:
 
 
 def frequencies(having: Having, terms: Sequence[str]) -> dict[str, int]:
-    """Return how many texts contain each term, capped at `RARE`."""
+    """Return how many indexed texts contain each search term, capped at `RARE`.
+
+    `having` builds the query for the texts that contain a term.
+    """
     if not terms:
         return {}
     counts = []
@@ -66,7 +69,10 @@ def frequencies(having: Having, terms: Sequence[str]) -> dict[str, int]:
 
 
 def candidates(having: Having, terms: Sequence[str]) -> list[int]:
-    """Return the ids of the texts that share the most terms, newest first on ties."""
+    """Return the ids of the indexed texts that contain the most search `terms`, newest first on ties.
+
+    `having` builds the query for the texts that contain a term.
+    """
     if not terms:
         return []
     shared = []

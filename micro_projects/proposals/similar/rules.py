@@ -89,14 +89,16 @@ class Text(NamedTuple):
 def most_alike(
     mine: Mapping[str, float], others: Iterable[Text], common: Iterable[str] = (), most: int = SHOWN
 ) -> list[int]:
-    """Return the keys of up to `most` texts similar to `mine`, best first and newest first on ties."""
+    """Return the keys of up to `most` proposal texts similar enough to the weighted search terms `mine`, best first
+    and newest first on ties.
+    """
     return [key for score, key in ranked(mine, list(others), frozenset(common)) if score >= LEAST][:most]
 
 
 def ranked(
     mine: Mapping[str, float], others: Sequence[Text], common: frozenset[str] = frozenset()
 ) -> list[tuple[float, int]]:
-    """Return (similarity to `mine`, key) for each text, best first."""
+    """Return (similarity score, key) for each proposal text against the weighted search terms `mine`, best first."""
     return sorted(
         ((likeness(mine, weights(o.title, o.problem), common), o.key) for o in others), reverse=True
     )

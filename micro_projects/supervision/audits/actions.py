@@ -148,14 +148,18 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
 
 
 def _require_time_over(audit: Audit, refusal: Refusal, now: datetime) -> None:
-    """Raise `refusal` unless the hearing period is over, counting outage days that the scheduler has yet to add."""
+    """Raise `Refused` with `refusal` unless the period for commenting on the audit's draft report is over, counting
+    outage days that the scheduler has yet to add.
+    """
     require(rules.heard(0, audit.hear_until, now), refusal, until=audit.hear_until)
     later = _later_end(audit, now)
     require(later is None, refusal, until=later)
 
 
 def _later_end(audit: Audit, now: datetime) -> datetime | None:
-    """Return the hearing deadline extended for system outages, or None if no extension is owed."""
+    """Return the deadline for commenting on the audit's draft report, extended for system outages; None if no
+    extension is owed.
+    """
     since = audit.state_since
     return making_up.later_end(since, places.due_after(since, rules.HEARING_DAYS), now)
 

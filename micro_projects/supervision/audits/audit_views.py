@@ -177,7 +177,9 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
 
 
 def _name(form: Any) -> str:
-    """Return the form's key in `KINDS`, or ``page``, to decide where its error is displayed."""
+    """Return the name of a submitted audit form, or ``page`` if it is not one, to decide where its error is
+    displayed.
+    """
     return next((name for name, kind in KINDS.items() if type(form) is kind), "page")
 
 
@@ -193,7 +195,9 @@ def _blank(name: str, one: Audit) -> Any:
 
 
 def _looks(one: Audit, form: Any, audits_it: bool) -> dict[str, Any]:
-    """Return the follow-up forms by name for an auditor, reusing the submitted `form`; empty for anyone else."""
+    """Return the forms for scheduling and recording follow-up checks of an audit's findings, by name, reusing the
+    submitted `form`. Empty unless the user is its auditor (`audits_it`).
+    """
     if not audits_it:
         return {}
     return {
@@ -214,7 +218,10 @@ def _done(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> Any:
 
 
 def _of_draft(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> Any:
-    """Process an audit form like `_done`, but reject it if the draft report changed after the page was shown."""
+    """Process a form by running `work` on the audit with this code and redirect to it.
+
+    Rejects the submission if the draft report changed after the page was shown.
+    """
 
     def do(one: Audit, at: datetime) -> None:
         """Run `work` if the draft report is unchanged."""

@@ -56,8 +56,9 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 @built_once
 def _to_look_again(below: Sequence[str], today: date, *, handled: tuple[str, ...]) -> Select[str, int]:
-    """Build the query for (audit code, number of due follow-ups) under `below`, excluding areas that overlap
-    `handled`.
+    """Build the query for (audit code, number of due follow-up checks) in the areas `below`.
+
+    Excludes areas that overlap `handled`, where the auditor has an operational role.
     """
     return (
         select(SubjectRow.code, func.count())
@@ -72,8 +73,9 @@ def _to_look_again(below: Sequence[str], today: date, *, handled: tuple[str, ...
 
 @built_once
 def _running(actor: Actor, now: datetime) -> Select[Audit, int, bool]:
-    """Build the query for the actor's running audits, each with its number of responses and whether the actor still
-    owes one.
+    """Build the task list query for running audits that the actor conducts or must comment on.
+
+    Selects the audit, the number of responses to its draft and whether the actor still owes one.
     """
     answers = select(func.count()).where(
         AuditResponse.audit_id == Audit.id, AuditResponse.at >= Audit.state_since

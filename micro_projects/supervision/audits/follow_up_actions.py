@@ -57,9 +57,8 @@ def set_follow_up(by: Actor, audit: Audit, finding: Finding, due: date, now: dat
 
 
 def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, now: datetime) -> None:
-    """Record and publish whether the fix still holds (`kept`) or not (`relapsed`).
-
-    Raises `Refused` if the check is not due or already done.
+    """Record and publish the result of an audit's follow-up check: the fix still holds (``kept``) or not
+    (``relapsed``). Raises `Refused` if the check is not due or already done.
     """
     permit(by, "audit.follow_up", audit.place_id, audit.path)
     require_independent(by, audit.path)

@@ -29,7 +29,7 @@ def remind_heard(due: Due, now: datetime) -> None:
 
 
 def looks(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each follow-up check that is due and has had no reminder."""
+    """Yield a scheduled job item for each follow-up check of an audit finding that is due and has had no reminder."""
     for look in queries.looks_due(now.astimezone(ZONE).date()):
         yield Due(str(look.id), midnight(look.due_on, ZONE))
 

@@ -27,7 +27,7 @@ def paper(code: str) -> Any:
 
 
 def _item() -> tuple[int, int] | None:
-    """Return the (sample, rank) from the query string, or None."""
+    """Return the (sample number, rank) of the sampled audit item named in the query string, or None."""
     sample, rank = (parse_integer(request.args.get(name, "")) for name in ("sample", "rank"))
     return (sample, rank) if sample is not None and rank is not None else None
 

@@ -118,7 +118,9 @@ POPULATIONS: Mapping[str, Population] = {
 
 
 def counts(path: str, since: datetime, until: datetime) -> list[tuple[str, int]]:
-    """Return (kind, size) of each population in an area and period."""
+    """Return (kind, number of items) for each kind of record that an audit can sample, such as proposals or
+    payments, in an area and period.
+    """
     each = [
         select(literal(what), func.count()).select_from(_within(of, path, since, until).subquery())
         for what, of in POPULATIONS.items()
@@ -128,12 +130,16 @@ def counts(path: str, since: datetime, until: datetime) -> list[tuple[str, int]]
 
 
 def _within(of: Population, path: str, since: datetime, until: datetime) -> Any:
-    """Return the population's query restricted to an area and the period [`since`, `until`)."""
+    """Return the query for one kind of record that an audit can sample, restricted to an area and the period
+    [`since`, `until`).
+    """
     return of.query.where(of.where.startswith(path, autoescape=True), of.when >= since, of.when < until)
 
 
 def things(what: str, path: str, since: datetime, until: datetime) -> list[Thing]:
-    """Return all items of population `what` in an area and period, sorted by unique code."""
+    """Return all records of kind `what` (such as proposals or payments) that an audit can sample in an area and
+    period, sorted by unique code.
+    """
     of = POPULATIONS[what]
     rows = db.session.execute(_within(of, path, since, until))
     found, seen = [], Counter[str]()

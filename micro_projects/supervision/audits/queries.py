@@ -103,7 +103,9 @@ def places_below(paths: Sequence[str]) -> Sequence[Place]:
 
 
 def audited(audit: Audit, today: date) -> set[int]:
-    """Return the ids of the staff who are heard on the audit: those in its area and in the areas above and below."""
+    """Return the person ids of the staff entitled to comment on the audit's draft report: those in its area and in
+    the areas above and below.
+    """
     there = select(Place.id).where(overlapping(Place.path, [audit.path]))
     query = select(RoleHolding.person_id).where(RoleHolding.place_id.in_(there), in_force(today))
     return set(db.session.scalars(query.where(RoleHolding.role.in_(rules.HEARD_ARE))))
@@ -152,7 +154,9 @@ def papers(audit_id: int) -> Sequence[AuditPaper]:
 
 
 def outcomes(written: Sequence[AuditPaper]) -> dict[tuple[int, int], str]:
-    """Return (sample, rank) -> outcome from the working papers that have not been replaced."""
+    """Return the auditors' outcome for each sampled item, keyed by (sample number, rank), from the working papers
+    that have not been replaced.
+    """
     replaced = {paper.replaces for paper in written}
     return {
         (paper.sample, paper.rank): paper.outcome

@@ -100,17 +100,21 @@ def scope_ok(since: date, until: date, today: date) -> bool:
 
 
 def term_ok(ends: date, today: date) -> bool:
-    """Return whether `ends` is after today and within `LONGEST_TERM`."""
+    """Return whether an audit's end date `ends` is after today and at most a year (`LONGEST_TERM`) ahead."""
     return today < ends <= today + LONGEST_TERM
 
 
 def of_several(path: str) -> bool:
-    """Return whether the area is above community level, where one response does not end the hearing for the others."""
+    """Return whether the audited area at `path` is above community level, so that one response to the draft report
+    does not end the comment period for the others.
+    """
     return path.count("/") < 3
 
 
 def heard(responses: int, hear_until: datetime | None, now: datetime) -> bool:
-    """Return whether the hearing is complete: there is a response, or the deadline has passed."""
+    """Return whether the comment period on an audit's draft report is complete: there is a response, or the
+    deadline has passed.
+    """
     return responses > 0 or (hear_until is not None and now >= hear_until)
 
 
@@ -128,9 +132,10 @@ def offered_size(population: int) -> int:
 
 
 def most_exceptions(population: int, size: int, seen: int) -> int:
-    """Return the upper `CONFIDENCE` bound on the population's exceptions, given `seen` in a sample of `size`.
+    """Return the 95% upper bound on the number of faulty items in an audited population, given `seen` in a sample
+    of `size`.
 
-    It is the largest count for which seeing so few has a hypergeometric probability above 1 − CONFIDENCE.
+    It is the largest count for which seeing so few has a hypergeometric probability above 5%.
     """
     ways = comb(population, size)
     low, high = seen, population - (size - seen)

@@ -68,10 +68,10 @@ def frozen(project: Project) -> Frozen:
 def prepare_draw(
     by: Actor, project: Project, number: int, asks_at: datetime, now: datetime, ahead: Frozen | None = None
 ) -> EvaluationDraw:
-    """Freeze and publish the population for evaluation `number`, and return its draw, seeded by next month's first
-    lottery number.
+    """Freeze and publish the list of residents eligible for a project's evaluation `number`, and return its random
+    draw, to be seeded by next month's first lottery number.
 
-    `ahead` is a preloaded `frozen` snapshot; it is recomputed if the roll has changed.
+    `ahead` is that list computed before the write lock; it is recomputed if the roll has changed.
     """
     permit(by, "evaluation.draw", project.place_id, project.path)
     there = ahead if ahead is not None and seen.same(ahead.since) else frozen(project)
@@ -221,9 +221,9 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
 
 
 def _keep(made: Evaluation, drawn: Tally, own: Tally, share: int, least: int) -> None:
-    """Store the invited (`drawn`) and volunteer (`own`) tallies on the evaluation.
-
-    Below `least` answers only the count is stored, to protect anonymity.
+    """Store the verdict and the tallies of invited residents (`drawn`) and volunteers (`own`) on a project
+    evaluation. `share` is the basis points needed for "solved"; below `least` answers only the count is stored, to
+    protect anonymity.
     """
     made.answers, made.own_answers = drawn.answers, own.answers
     made.solved = rules.solved(drawn, share, least)
@@ -245,7 +245,9 @@ def _figures(made: Evaluation) -> dict[str, object]:
 
 
 def _shown(answers: int | None, yes: int | None, marks: int | None) -> dict[str, object]:
-    """Return one group's publishable figures; only the number of answers if the rest is suppressed."""
+    """Return the publishable figures of one group of an evaluation's respondents: answers, "solved" answers, total
+    and mean satisfaction. Only the number of answers if the rest is suppressed.
+    """
     if not answers or yes is None or marks is None:
         return {"answers": answers or 0}
     return {"answers": answers, "marks": marks, "satisfaction": rules.tenths(marks, answers), "yes": yes}

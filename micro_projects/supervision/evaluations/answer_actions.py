@@ -89,7 +89,8 @@ def give_call(by: Actor, project: Project, now: datetime) -> EvaluationAsked:
 def note_call(
     by: Actor, project: Project, outcome: str, said: Said | None, now: datetime, *, rank: int | None = None
 ) -> None:
-    """Record a call's outcome: ``answered`` (with `said`), ``unreached`` or ``declined``.
+    """Record the outcome of a phone call for a project's evaluation: ``answered`` (with the answers `said`),
+    ``unreached`` or ``declined``.
 
     `rank` identifies the resident that the page showed. Raises `Refused` if the caller has since been assigned
     someone else.

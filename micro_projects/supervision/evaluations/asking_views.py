@@ -88,7 +88,9 @@ def call(code: str) -> Any:
 
 
 def _call(code: str, form: Answer, refused: Refused | None = None) -> Any:
-    """Return the uncached call page, or the invitee list if no call is assigned to the current user."""
+    """Return the uncached page for phoning a resident about project `code`'s evaluation, or the invitee list if no
+    call is assigned to the current user.
+    """
     project, made = _mine(code)
     one = queries.being_called(made.id, get_actor().id, now() - CALL_AGAIN)
     if one is None:
@@ -109,7 +111,7 @@ def _call(code: str, form: Answer, refused: Refused | None = None) -> Any:
 
 
 def _shown_rank() -> int | None:
-    """Return the rank of the resident for whom the submitted call form was shown, or None."""
+    """Return the draw rank of the resident for whom the submitted evaluation phone-call form was shown, or None."""
     return parse_integer(request.form.get("rank", ""))
 
 

@@ -38,7 +38,10 @@ def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
 
 @built_once
 def _to_draw() -> Executable:
-    """Build the query for projects in use whose first or second evaluation has not been prepared."""
+    """Build the query for projects in use whose next residents' evaluation has not been prepared.
+
+    Selects project id, whether it is the second evaluation, first day of use and cycle rules.
+    """
     again = Project.state.in_(OVER)
     return (
         select(Project.id, again, Project.in_use_on, Cycle.pack_json)
@@ -91,7 +94,10 @@ def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
 
 @built_once
 def _to_begin(now: datetime) -> Executable:
-    """Build the query for completed draws whose evaluation is due but has not started."""
+    """Build the query for completed random draws whose project evaluation is due but has not started.
+
+    Selects the draw, its time, the project's first day of use and the cycle rules.
+    """
     waiting = select(EvaluationDraw.project_id).where(~_begun()).correlate(None)
     return (
         select(EvaluationDraw, Lot.drawn_at, Project.in_use_on, Cycle.pack_json)
@@ -111,7 +117,9 @@ def _to_begin(now: datetime) -> Executable:
 
 
 def without_number(now: datetime) -> Sequence[EvaluationDraw]:
-    """Return the due draws whose lottery number is available but has not been entered."""
+    """Return the due random draws of project evaluations whose seeding lottery number is available but has not been
+    entered, and that have no task for it yet.
+    """
     return db.session.scalars(*_without_number(now)).all()
 
 

@@ -63,7 +63,9 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _silent(now: datetime) -> Select[str, str, datetime, int]:
-    """Build the query for open evaluations with their number of invitees yet to answer."""
+    """Build the query for open project evaluations: project code, title, closing time and number of invited
+    residents yet to answer.
+    """
     return (
         select(SubjectRow.code, Project.title, Evaluation.closes_at, func.count())
         .select_from(EvaluationAsked)

@@ -172,7 +172,9 @@ class Line(NamedTuple):
 
 
 def lines(evaluation_id: int) -> list[Line]:
-    """Return an evaluation's invitees in draw order."""
+    """Return the residents invited to a project evaluation in draw order, each with masked name, household, grid
+    and the channel they answered by, if any.
+    """
     return [Line(*row) for row in db.session.execute(*_select_lines(evaluation_id))]
 
 
@@ -183,7 +185,9 @@ def _select_lines(evaluation_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def _lines(evaluation_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for an evaluation's invitees, with the columns of `Line`."""
+    """Build the query for an evaluation's invitees in draw order: invitation, person id, masked name, household,
+    grid name and answer channel.
+    """
     return (
         select(
             EvaluationAsked,

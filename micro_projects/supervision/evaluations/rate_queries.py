@@ -57,7 +57,9 @@ GROUPS: dict[str, tuple[Any, Any]] = {
 
 
 def rates(by: str, limit: int | None = MOST) -> list[Rate]:
-    """Return solved rates grouped by a key of `GROUPS`, most projects first."""
+    """Return the rates at which residents judged projects to have solved their problem, grouped by ``kind``,
+    ``place``, ``contractor`` or ``year``, most projects first.
+    """
     key, name = GROUPS[by]
     first, again = Evaluation.number == FIRST, Evaluation.number == AGAIN
     judged = Evaluation.solved.is_not(None)

@@ -98,7 +98,9 @@ def number_source(due: datetime) -> str:
 
 
 def solved(tally: Tally, share: int, least: int) -> bool | None:
-    """Return whether the "solved" answers reach `share` basis points; None if there are fewer than `least` answers."""
+    """Return whether an evaluation's "problem solved" answers reach `share` basis points of all answers; None if
+    there are fewer than `least` answers.
+    """
     if tally.answers < max(least, 1):
         return None
     return tally.yes * 10_000 >= tally.answers * share

@@ -183,7 +183,9 @@ def source(project_id: int) -> Source:
 
 @built_once
 def _select_source(project_id: int) -> Select[Project, Settlement, Acceptance, Contract, ProposalVersion]:
-    """Build the query for a settled project's records, with the columns of `Source`."""
+    """Build the query for a settled project with its final account, last acceptance, first contract and proposal
+    text.
+    """
     first = select(func.min(Contract.id)).where(Contract.project_id == project_id).scalar_subquery()
     last = select(func.max(Acceptance.id)).where(Acceptance.project_id == project_id).scalar_subquery()
     return (

@@ -121,7 +121,9 @@ def _lesson(code: str, form: Lesson, refused: Refused | None = None) -> str:
 
 
 def _written(row: PastProject) -> str:
-    """Return the entry's editable fields as a string, for use as an optimistic-locking version."""
+    """Return a project library entry's lesson and quantity fields as a string, for use as an optimistic-locking
+    version.
+    """
     return repr((row.lesson, row.what, row.quantity, row.unit))
 
 

@@ -37,7 +37,9 @@ class OfProject(NamedTuple):
 
 
 def lots_to_prepare(actor: Actor, now: datetime) -> Sequence[OfProject]:
-    """Return the projects in the actor's areas whose call has closed and whose supervisor draw must be prepared."""
+    """Return the projects in the actor's areas whose call for volunteer supervisors has closed and whose random
+    draw must be prepared.
+    """
     return [
         OfProject(row[0], row[1], row[2], False) for row in db.session.execute(*_lots_to_prepare(actor, now))
     ]
@@ -68,7 +70,10 @@ def own_projects(actor: Actor, now: datetime) -> Sequence[OfProject]:
 
 @built_once
 def _own_projects(actor: Actor, now: datetime) -> Executable:
-    """Build the query for the actor's supervised projects and the open calls they are eligible for."""
+    """Build the query for projects that the actor supervises or can still volunteer to supervise.
+
+    Selects code, title, the call for supervisors and whether they serve.
+    """
     serves = select(Supervisor.id).where(
         Supervisor.project_id == Supervision.project_id,
         Supervisor.person_id == actor.id,

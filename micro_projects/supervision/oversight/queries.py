@@ -127,7 +127,9 @@ def busy(path: str, now: datetime) -> set[int]:
 
 
 def candidates(lot_id: int) -> dict[int, str]:
-    """Return person id -> tier for a supervisor draw's participants."""
+    """Return, by person id, the tier of each participant in a supervisor draw: ``resident``, ``council`` or
+    ``neighbour`` (a neighbouring council).
+    """
     query = select(Candidate.person_id, Candidate.tier).where(Candidate.lot_id == lot_id)
     return {row[0]: row[1] for row in db.session.execute(query)}
 
@@ -222,7 +224,9 @@ def seats_shown(project_id: int) -> Sequence[Seat]:
 
 @built_once
 def _seats_shown(project_id: int) -> Executable:
-    """Build the query for a project's supervisor seats, with the columns of `Seat`."""
+    """Build the query for a project's supervisor seats in rank order: person id, name, state, tier, rank, since
+    when, reason for leaving, when they read the guide and whether they served.
+    """
     return (
         select(
             Supervisor.person_id,
@@ -242,7 +246,9 @@ def _seats_shown(project_id: int) -> Executable:
 
 
 def overdue_lots(now: datetime) -> Sequence[Supervision]:
-    """Return unfinished projects' calls whose draw is overdue and not yet published as such."""
+    """Return the calls for supervisors of unfinished projects whose random draw is overdue and not yet published as
+    such.
+    """
     query = select(Supervision).where(Supervision.lot_due_at <= now, Supervision.overdue_at.is_(None))
     query = query.join(Project, Project.id == Supervision.project_id).where(
         Project.state.not_in(PROJECT.finals)
@@ -311,7 +317,9 @@ def visits(project_id: int, limit: int = 50, before: int = 0) -> Sequence[Visit]
 
 @built_once
 def _visits(project_id: int, limit: int, before: int, *, paged: bool) -> Executable:
-    """Build the query for a page of a project's site visits, with the columns of `Visit`."""
+    """Build the query for a page of a project's site visits, newest first, each with its author's name and its
+    numbers of failed checklist items and photos.
+    """
     wrong = (
         select(func.count())
         .where(InspectionItem.inspection_id == Inspection.id, InspectionItem.found == "no")

@@ -56,9 +56,8 @@ def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
 
 @built_once
 def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bool) -> Executable:
-    """Build the query pairing each near-cap proposal with the others of its kind and cycle.
-
-    `whole` means the entire district.
+    """Build the red-flag query pairing each proposal estimated near its cost cap with the others of its kind and
+    cycle. Selects the proposal and the other's code and title; `whole` means the entire district.
     """
     near = [
         and_(

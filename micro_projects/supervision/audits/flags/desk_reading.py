@@ -39,8 +39,8 @@ def outermost(paths: Sequence[str]) -> list[str]:
 
 
 def narrower(paths: Sequence[str]) -> list[Place]:
-    """Return the areas offered for narrowing the dashboard: each of several `paths`, or the children (not grids) of
-    a single one.
+    """Return the areas offered for narrowing the auditor's dashboard: each of several `paths`, or the children (not
+    grids) of a single one.
     """
     every = places.below(paths, grids=False)
     own = [place for place in every if place.path in paths]
@@ -134,8 +134,10 @@ def line(paths: Sequence[str], number: int) -> Line:
 
 
 def _lines(paths: Sequence[str]) -> Any:
-    """Build the base query for the areas' audit-trail entries, with actor name, subject code, area and shielded
-    flag.
+    """Build the base query for the areas' audit-trail entries.
+
+    Selects the entry, actor name, subject code, area id and whether the actor is an objector whose identity is
+    protected.
     """
     shielded = exists().where(
         Objection.id == JournalEntry.subject_id,
@@ -160,9 +162,9 @@ def _lines(paths: Sequence[str]) -> Any:
 
 
 def _for_panel(act: str, facts: Any) -> bool:
-    """Return whether the entry prepares an objection panel's draw.
+    """Return whether an audit-trail entry prepares the random draw of an objection panel.
 
-    Its actor is often the objector, so it is hidden.
+    Its actor is often the objector, so the name is hidden.
     """
     return act == "lot.prepare" and facts.get("purpose") == "panel"
 
@@ -189,8 +191,9 @@ def _line(row: Any) -> Line:
 def hidden_files(
     paths: Sequence[str], before: int, limit: int, *, handled: Sequence[str] = ()
 ) -> Sequence[File]:
-    """Return a page of the areas' non-public or redacted files, newest first, excluding those of audits of
-    `handled` areas.
+    """Return a page of the areas' non-public or redacted files, newest first, with ids below `before`.
+
+    Excludes files of audits of the areas `handled`, where the auditor has an operational role.
     """
     query = select(File).where(or_(File.public.is_(False), File.sealed_alt != ""), within(File.path, paths))
     if handled:

@@ -121,9 +121,9 @@ def find_explained_months(paths: Sequence[str]) -> list[ExplainedMonth]:
 
 @built_once
 def _newest(below: Sequence[str], late: datetime, *, whole: bool) -> Executable:
-    """Build the union query for the newest quotations, payments and suspicious bank lines.
-
-    Unreconciled lines count if imported before `late`.
+    """Build the union query that feeds the financial red flags: the newest quotations, payments and suspicious bank
+    lines in the areas `below`. Unreconciled lines count if imported before `late`; `whole` means the entire
+    district.
     """
     projects = subjects("project", below, whole)
     here = within(Place.path, below) if whole else BankStatement.place_id.in_(ids_within(below))
@@ -142,7 +142,9 @@ def _newest(below: Sequence[str], late: datetime, *, whole: bool) -> Executable:
 
 
 def _row(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
-    """Build a select of `kind` and `columns` under the common labels that the union needs."""
+    """Build one branch of the financial red flags' UNION query: the row type `kind` and ten `columns` under common
+    labels.
+    """
     names = ("code", "place", "number", "other", "name", "amount", "flag", "first", "second", "third")
     labelled = [column.label(name) for column, name in zip(columns, names, strict=True)]
     return select(literal(kind).label("kind"), *labelled)
@@ -238,8 +240,8 @@ def _lines(denied: ColumnElement[bool], late: datetime) -> Select[*tuple[Any, ..
 
 
 def _struck(paths: Sequence[str], denied: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
-    """Build the query for lines explained as unrelated whose amount equals a cancelled posting, with that posting's
-    time.
+    """Build the red-flag query for bank statement lines explained as unrelated to projects (`denied`) whose amount
+    equals a cancelled ledger posting, with that posting's time.
     """
     struck = select_struck().add_columns(SubjectRow.code, SubjectRow.path).subquery()
     accounts = select(PayingAccount.id).where(starts_with(struck.c.path, PayingAccount.path))
@@ -256,7 +258,8 @@ def _struck(paths: Sequence[str], denied: ColumnElement[bool]) -> Select[*tuple[
 def _dropped(
     paths: Sequence[str], denied: ColumnElement[bool], orders: Select[int, datetime]
 ) -> Select[*tuple[Any, ...]]:
-    """Build the query for lines explained as unrelated whose amount equals a dropped order item or its order.
+    """Build the red-flag query for bank statement lines explained as unrelated to projects (`denied`) whose amount
+    equals an item dropped from a payment order, or that order's total.
 
     If the bank paid such an item anyway, it was paid twice. Receipts count only if explained as a bank error.
     """
@@ -276,7 +279,10 @@ def _dropped(
 
 
 def _line(cycle: str | None, place: str, statement: int, words: str, amount: Any, number: int) -> Line:
-    """Build a flagged bank `Line` from a union row; `words` is the booking date followed by the cited codes."""
+    """Build the red-flag row for a suspicious bank statement line.
+
+    `words` is the booking date followed by the payment codes in its memo.
+    """
     booked_on, _, names = words.partition(" ")
     url = f"/c/{place}/bank/statements/{statement}"
     return Line(

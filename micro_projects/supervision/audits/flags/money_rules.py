@@ -166,9 +166,8 @@ def same_ratio(bids: Iterable[Bid]) -> list[Ratio]:
 
 
 def _alike(told: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid]]:
-    """Return the longest consecutive run of (ratio, loser, winner) whose ratios lie within `SPREAD`.
-
-    Scattered similar ratios occur by chance.
+    """Return the longest consecutive run of (price ratio, losing bid, winning bid) whose ratios lie within `SPREAD`
+    basis points, a sign of bid rigging. Scattered similar ratios occur by chance.
     """
     best: Sequence[tuple[int, Bid, Bid]] = ()
     first = 0
@@ -181,7 +180,9 @@ def _alike(told: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid
 
 
 def _spread(told: Sequence[tuple[int, Bid, Bid]]) -> int:
-    """Return the range of the ratios in a run, in basis points."""
+    """Return the highest minus the lowest price ratio among these (ratio, losing bid, winning bid), in basis
+    points.
+    """
     ratios = [ratio for ratio, _, _ in told]
     return max(ratios) - min(ratios)
 
@@ -243,8 +244,8 @@ def hasty(payments: Iterable[Paid]) -> list[Paid]:
 def hung_last(
     notice: str, owner: str, on_board_at: datetime | None, released_at: datetime | None
 ) -> Hung | None:
-    """Return a flag row if the notice was on the board for less than `HUNG` (or never) before its release,
-    otherwise None.
+    """Return an audit red-flag row if a public notice was on the notice board for less than a day (or never) before
+    the step it controls was allowed; otherwise None.
     """
     if released_at is None:
         return None

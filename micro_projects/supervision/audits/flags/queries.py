@@ -232,7 +232,9 @@ def _channels(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
 def counts(
     paths: Sequence[str], windows: Sequence[Window]
 ) -> tuple[dict[str, dict[str, int]], list[LastMinute]]:
-    """Return voter counts by round code and channel, and the cycles with a rush in the last hour of proposing."""
+    """Return two red-flag inputs for the areas: voter counts by round code and channel, and the cycles with a rush
+    of activity in the last hour of their proposal period (`windows`).
+    """
     votes: dict[str, dict[str, int]] = {}
     steps: dict[str, int] = {}
     for code, last, *marks in db.session.execute(*_counts(paths, windows=tuple(windows))):
@@ -269,8 +271,8 @@ def posted(paths: Sequence[str]) -> Sequence[Any]:
 
 
 def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
-    """From the rows of `posted`, return the notices put on the board late, and those put up just before their
-    release.
+    """Return two lists of red-flag rows: public notices put on the notice board late, and those put up just before
+    they took effect. Each of `notices` is (code, owner code, published, put on the board, released).
     """
     calendar = places.calendar()
     late, hung = [], []
@@ -285,7 +287,10 @@ def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosti
 
 @built_once
 def _postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
-    """Build the query for the newest notices with a period, with their first board posting and first release."""
+    """Build the query for the areas' newest public notices that have an end date.
+
+    Selects code, owner code, publication time, first posting on the board and first release.
+    """
     hung = func.min(PostingReport.at, type_=PostingReport.at.type)
     first = select(hung).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     step = func.min(NoticeSubject.released_at, type_=NoticeSubject.released_at.type)
@@ -308,8 +313,8 @@ class LastMinute(NamedTuple):
 
 
 def _last_minute(windows: Sequence[Window]) -> Select[*tuple[Any, ...]]:
-    """Build the query for (cycle id, count) where last-hour proposals and seconds exceed the `LAST_STEPS` and
-    `LAST_SHARE` thresholds.
+    """Build the red-flag query for cycles with a suspicious number and share of submissions and seconds in the last
+    hour of the proposal period. Selects cycle id and that count, padded with zeros for a UNION.
     """
     before = [and_(SubjectRow.cycle_id == w.cycle_id, JournalEntry.at < w.ends_at) for w in windows]
     late = [
@@ -335,7 +340,9 @@ def _last_minute(windows: Sequence[Window]) -> Select[*tuple[Any, ...]]:
 
 
 def _busy(windows: Sequence[Window]) -> Select[int | None]:
-    """Build the query for ids of cycles with enough last-hour activity to be worth counting in full."""
+    """Build the query for ids of cycles with enough submissions and seconds in the last hour of the proposal period
+    to be worth counting in full.
+    """
     ends = sorted({w.ends_at for w in windows})
     hours = (and_(JournalEntry.at >= end - flag_rules.LAST, JournalEntry.at < end) for end in ends)
     return (
@@ -358,8 +365,8 @@ class SameOrigin(NamedTuple):
 
 
 def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
-    """Return the network origins (compared by keyed hash) from which many accounts were recently opened or
-    recovered.
+    """Return a red-flag row for each community and network origin (compared by keyed hash) from which many
+    residents' accounts were recently opened or recovered.
     """
     every: defaultdict[tuple[str, str], list[datetime]] = defaultdict(list)
     for facts, place, at in db.session.execute(*_by_the_roll(paths, now - flag_rules.ORIGIN_DAYS)):
@@ -376,7 +383,9 @@ def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
 
 @built_once
 def _by_the_roll(below: Sequence[str], since: datetime) -> Select[str, str, datetime]:
-    """Build the query for audit entries of residents' registrations, activations and password resets after `since`."""
+    """Build the query for (audit facts, community name, time) of residents' registrations, activations and password
+    resets after `since`.
+    """
     helped = select(JournalEntry.id).where(JournalEntry.on_behalf_of.is_not(None), JournalEntry.at > since)
     return (
         select(JournalEntry.facts, place_name(), JournalEntry.at)

@@ -180,9 +180,8 @@ def varied(projects: Iterable[Project]) -> list[Varied]:
 
 
 def _much_varied(sum_: int, limit: int) -> bool:
-    """Return whether variations are `VARIED` to 100 percent of `limit`, or at least `MUCH` percent.
-
-    `sum_` is pre-multiplied by 100.
+    """Return whether a contract's variations are suspicious: just under (90–100% of) the `limit` that needs council
+    approval, or at least three times it. `sum_` is pre-multiplied by 100.
     """
     return limit > 0 and (limit * VARIED <= sum_ <= limit * 100 or sum_ >= limit * MUCH)
 
@@ -215,9 +214,8 @@ _Price = tuple[str, int, str, int | None]
 
 
 def _prices(p: Project, like: Sequence[_Price]) -> tuple[list[int], int]:
-    """Return comparison prices for a project and the percentage from which it is flagged.
-
-    Prices are scaled to its quantity if enough projects share its unit.
+    """Return (prices in fen of the similar projects `like`, percentage of their median from which `p` is flagged as
+    expensive). Prices are scaled to its quantity if enough projects share its unit.
     """
     own, unit, many = p.code, p.unit, p.quantity
     counted = (
@@ -260,8 +258,8 @@ def apart(projects: Iterable[Project]) -> list[Apart]:
 
 
 def paper(rounds: Mapping[str, Mapping[str, int]]) -> list[Paper]:
-    """Return rounds whose paper and booth share is `PAPER_TIMES` that of the others, or `PAPER` percent for a sole
-    round. `rounds` maps code -> channel -> votes.
+    """Return red-flag rows for voting rounds whose share of paper and booth votes is at least twice that of the
+    others, or 40% for a sole round. `rounds` maps code -> channel -> votes.
     """
     counted = {
         code: (sum(by.values()), by.get("paper", 0) + by.get("booth", 0)) for code, by in rounds.items()

@@ -226,7 +226,7 @@ def looked(paths: Sequence[str], now: datetime) -> Looked:
 
 
 def _most_left(flag: Flag) -> int:
-    """Return a sort key that puts flags about paid-out money first, largest amount first."""
+    """Return a sort key that puts audit red flags about paid-out money first, largest amount first."""
     return -max((abs(row.amount.fen) for row in flag.rows if flag.check.code in LEFT), default=0)
 
 
@@ -237,7 +237,9 @@ _OF_CYCLE = ("-C1", "-D1", "-D2", "-D3", "-E8")
 
 
 def subject(row: Any) -> dict[str, str]:
-    """Return the URL arguments that prefill a new finding about a flag row; empty if the row has no subject."""
+    """Return the URL arguments that prefill an auditor's new finding about a red-flag row; empty if the row has no
+    subject.
+    """
     if page := _PAGE.match(getattr(row, "url", "")):
         about = {"kind": page[1], "code": page[2]}
         return about | ({"payment": page[3]} if page[3] else {})

@@ -53,7 +53,7 @@ def _note(
     person_id: int | None = None,
     file_id: int | None = None,
 ) -> None:
-    """Store the `Unmasking` row and audit entry.
+    """Record, in its own table and the audit trail, that an auditor revealed a real name or a private file.
 
     Raises `Refused` unless a running audit covers the area and the actor is independent of it.
     """

@@ -192,8 +192,8 @@ def _give_way(finding: Finding, now: datetime) -> None:
 
 
 def _taken_over(finding: Finding, now: datetime) -> dict[str, Sentence]:
-    """Return the ``holder`` message parameter naming who took over the review; empty if the person who raised it
-    still reviews.
+    """Return ``{"holder": label}``, a message parameter naming the role that took over a finding's review; an empty
+    dict if the person who raised it still reviews.
     """
     whose = review_queries.turn(finding, now)
     return {} if whose == "raiser" else {"holder": build_message(rules.REVIEWERS[whose])}
@@ -233,9 +233,9 @@ def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
 
 
 def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> None:
-    """Check and record the review transition `act` (close, send_back or drop).
+    """Check and record the reviewer's decision `act` on a finding: ``close``, ``send_back`` or ``drop``.
 
-    Closing or dropping sends notifications and lifts the hold.
+    Closing or dropping sends notifications and lifts any payment hold.
     """
     permit(by, "finding.review", finding.place_id, finding.path)
     require(by.id not in review_queries.aside(finding), rules.INTERESTED)

@@ -86,8 +86,8 @@ def open_rows(about_id: int) -> Sequence[Finding]:
 
 
 def last_chances(findings: Sequence[Finding]) -> dict[int, datetime]:
-    """Return finding id -> when its `rules.MEND_ANEW`-th answer was rejected, after which the rectification period
-    no longer restarts.
+    """Return, by finding id, when its second answer was rejected, after which the contractor's rectification period
+    no longer restarts. Other findings are omitted.
     """
     ids = [one.id for one in findings if one.answers >= rules.MEND_ANEW]
     query = select(FindingReview.finding_id, FindingReview.at).where(

@@ -25,13 +25,17 @@ from micro_projects.web.formatting import ZONE
 
 
 def turn(finding: Finding, now: datetime) -> str:
-    """Return who is responsible for reviewing a finding's answer, as a key of `rules.REVIEWERS`."""
+    """Return who is responsible for reviewing the answer to a finding: ``raiser``, ``supervisor``, ``auditor`` or
+    ``affairs`` (the supervisory committee).
+    """
     return str(db.session.scalars(*_turn_of(finding.id, day(now))).one())
 
 
 @built_once
 def _turn_of(finding_id: int, today: date) -> Select[str]:
-    """Build the query for the `rules.REVIEWERS` key responsible for a finding."""
+    """Build the query for who reviews the answer to a finding: ``raiser``, ``supervisor``, ``auditor`` or
+    ``affairs``.
+    """
     query = select(_turn(today)).select_from(Finding).join(SubjectRow, SubjectRow.id == Finding.id)
     return query.where(Finding.id == finding_id)
 
@@ -83,8 +87,8 @@ def day(now: datetime) -> date:
 
 
 def _turn(today: date) -> ColumnElement[str]:
-    """Return the SQL expression for who reviews: the raiser while in their role, else its other holders, else a
-    `TAKE_OVER` role.
+    """Return the SQL expression for who reviews a finding's answer: the person who raised it while still in their
+    role, else that role's other holders, else the supervisory committee or an auditor.
     """
     there = partial(_in, today=today)
     stays = [and_(Finding.raised_as == one, _is_in(one, today, Finding.raised_by)) for one in RAISED_AS]
@@ -125,8 +129,8 @@ def _in(office: str, today: date) -> Select[int]:
 
 
 def _handles(today: date) -> ColumnElement[bool]:
-    """Return the SQL condition that a role holder also has an operational role in the finding's area (see
-    `independence.independent`).
+    """Return the SQL condition that an auditor (`RoleHolding`) also has an operational role in the finding's area,
+    and so is not independent.
     """
     also, where = get_alias(RoleHolding, "also"), get_alias(Place, "handled")
     query = exists().where(

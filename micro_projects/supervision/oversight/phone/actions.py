@@ -23,9 +23,10 @@ def once(
     write: Callable[[], tuple[int | None, ...]],
     now: datetime,
 ) -> str:
-    """Run `write` unless the idempotency `key` was already used, and return the record's URL.
+    """Store an entry sent from a phone by calling `write`, unless the idempotency `key` was already used, and
+    return the record's URL.
 
-    `write` returns the new ids as `answering.Ids`.
+    `write` returns the ids of the new site visit, milestone check and service request entry; exactly one is set.
     """
     permit(by, "supervision.tasks", project.place_id, project.path)
     seen = phone_queries.address_of(key, by.id)

@@ -87,7 +87,10 @@ def own(person_id: int) -> Sequence[Own]:
 
 @built_once
 def _select_own(person_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for a supervisor's active projects and outstanding reports, with the columns of `Own`."""
+    """Build the query for the projects that a person supervises or owes a report on.
+
+    Selects code, title, location, state, seat, last visit date and whether they have a conflict of interest.
+    """
     seen = (
         select(func.max(Inspection.visited_on))
         .where(Inspection.project_id == Supervisor.project_id)

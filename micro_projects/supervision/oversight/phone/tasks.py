@@ -31,7 +31,9 @@ def today(person_id: int, projects: Sequence[Own]) -> list[Task]:
 
 
 def in_order(found: Sequence[Task]) -> list[Task]:
-    """Sort tasks: deadlines first, then recommended dates, each by date, then undated ones."""
+    """Return a supervisor's field tasks sorted: deadlines first, then recommended dates, each by date, then undated
+    ones.
+    """
     dated = [(not task.must, task.due_at, n) for n, task in enumerate(found) if task.due_at is not None]
     return [found[n] for _soft, _due, n in sorted(dated)] + [task for task in found if task.due_at is None]
 

@@ -111,7 +111,7 @@ def send_visit(code: str) -> Any:
     about, form = projects.project(code), forms.Visit()
 
     def write(at: datetime) -> Ids:
-        """Record the submitted visit and return its id."""
+        """Record the submitted site visit and return (its id, None)."""
         said = (form.visited_on.data, form.found(), form.text.data or "", form.photos())
         return inspection_actions.record(get_actor(), about, *said, at).id, None
 
@@ -145,7 +145,9 @@ def send_check(code: str, number: int) -> Any:
     one = projects.milestone(about.id, number)
 
     def write(at: datetime) -> Ids:
-        """Record the inspection, unless the evidence has changed since the form was shown, and return its id."""
+        """Record the milestone inspection, unless the evidence has changed since the form was shown, and return
+        (None, its id).
+        """
         require_unchanged(evidence_queries.handed_in(one.id))
         photo = attach_project_file(about, form.photo.prepared, form.alt.data or "", at)
         said = (form.passed.data == "yes", form.text.data or "", at, photo)

@@ -81,7 +81,8 @@ def nobody_stands(project: Project, load: int, now: datetime) -> bool:
 
 
 def _population(project: Project, taken: set[int], load: int, now: datetime) -> dict[int, str]:
-    """Return person id -> tier for a draw's eligible candidates, excluding `taken` and those who supervise `load`
+    """Return person id -> tier (volunteer, council or neighbouring council) of the candidates for a project's
+    supervisor draw. Excludes `taken`, those barred from the project and those who already supervise `load`
     projects.
     """
     by_tier = {
@@ -165,8 +166,8 @@ def replace(by: Actor, project_id: int, person_ids: Sequence[int], reason: str, 
 
 
 def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) -> None:
-    """Replace recused supervisors, then those who have served since the missed task began (`since`), as far as
-    eligible reserves allow.
+    """Replace a project's recused supervisors, then those who missed a task's deadline (in office when it began at
+    `since`), as far as eligible reserves allow.
     """
     if aside := sorted(queries.serving(project.id) & list_recused_people(project.id)):
         replace(by, project.id, aside, "conflict", now)
@@ -207,9 +208,8 @@ def _replace(by: Actor, project: Project, seats: Sequence[Supervisor], reason: s
 
 
 def _fill(by: Actor, project: Project, now: datetime) -> int:
-    """Seat eligible reserves in the free seats and return how many.
-
-    If a seat stays free, set the deadline for another draw.
+    """Fill a project's free supervisor seats from its reserves, dropping those no longer eligible, and return how
+    many were seated. If a seat stays free, set the deadline for another draw.
     """
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
     reserve = [who for who, seat in seats.items() if _waits(seat)]
@@ -290,18 +290,18 @@ def _disclose_seats(project: Project, text: str, now: datetime, **facts: str | i
 
 
 def _codes(known: Mapping[int, Drawn], people: set[int]) -> list[str]:
-    """Return the sorted public draw codes of these people."""
+    """Return the sorted anonymous codes under which these people appear in a project's supervisor draws."""
     return sorted(known[who].code for who in people)
 
 
 def _left(seat: Supervisor) -> bool:
-    """Return whether the seat's holder served and has left."""
+    """Return whether this project supervisor served and has left, as opposed to having only been a reserve."""
     return seat.state == "ended" and seat.holding_id is not None
 
 
 def _cannot(seat: Supervisor | None, full: bool) -> bool:
-    """Return whether a drawn person was passed over: excluded, dropped from the reserve, or a reserve at their
-    project limit (`full`).
+    """Return whether a person drawn as a project supervisor was passed over: given no seat, dropped from the
+    reserve, or a reserve at their project limit (`full`).
     """
     if seat is None:
         return True

@@ -67,7 +67,9 @@ class Drawn(NamedTuple):
 
 
 def drawn(project_id: int) -> dict[int, Drawn]:
-    """Return everyone drawn for a project, by person id, in draw order."""
+    """Return everyone in a project's completed supervisor draws, by person id and in draw order, each with their
+    public code and seating details.
+    """
     return {
         one.person_id: Drawn(code, Standing(one.person_id, one.tier, one.near, one.household))
         for code, one in db.session.execute(*_drawn(project_id))
@@ -87,8 +89,8 @@ def _drawn(project_id: int) -> Select[str, Candidate]:
 
 
 def gone(project_id: int, now: datetime) -> set[int]:
-    """Return the ids of reserves who left the roll since their draw was prepared, or left the council from which
-    they were drawn.
+    """Return the person ids of a project's reserve supervisors who left the roll since their draw was prepared, or
+    left the council from which they were drawn.
     """
     again = get_alias(RollEntry, "again")
     is_back = select(again.id).where(

@@ -24,9 +24,9 @@ class Standing(NamedTuple):
 
 
 def population(by_tier: Mapping[str, Sequence[int]], taken: set[int], size: int) -> dict[int, str]:
-    """Return person id -> tier for a draw, adding entire tiers until there are at least `size` people.
+    """Return person id -> tier of the candidates for a supervisor draw, skipping `taken`.
 
-    Those in `taken` are skipped.
+    Whole tiers (volunteers, council, neighbouring councils) are added until there are at least `size` people.
     """
     drawn: dict[int, str] = {}
     for tier in TIERS:
@@ -39,13 +39,16 @@ def population(by_tier: Mapping[str, Sequence[int]], taken: set[int], size: int)
 
 
 def ranked(order: Sequence[int], tier_of: Mapping[int, str]) -> list[int]:
-    """Return the draw order sorted by tier."""
+    """Return the person ids of a supervisor draw with volunteers first, then council members, then neighbouring
+    councils' members, keeping the drawn order within each.
+    """
     # stable sort keeps the draw order within a tier
     return sorted(order, key=lambda person: TIERS.index(tier_of[person]))
 
 
 def seated(waiting: Sequence[Standing], serving: Sequence[Standing], free: int) -> list[Standing]:
-    """Choose who of `waiting` (in draw order) fills the `free` seats beside those `serving`.
+    """Return the candidates in `waiting` (in draw order) who fill a project's `free` supervisor seats beside those
+    `serving`.
 
     Each tier is exhausted before the next. Within a tier the first are seated, swapping the last if needed to
     include someone from the project's grid and then a second household. The grid takes priority.
@@ -59,9 +62,8 @@ def seated(waiting: Sequence[Standing], serving: Sequence[Standing], free: int) 
 
 
 def _mixed(here: Sequence[Standing], beside: Sequence[Standing], free: int) -> list[Standing]:
-    """Choose the first `free` of one tier, swapping to include a resident of the grid and a second household.
-
-    `beside` are already seated.
+    """Return the first `free` supervisor candidates of `here`, swapped if needed to include a resident of the
+    project's grid and a second household. `beside` are already seated.
     """
     chosen, others = list(here[:free]), here[free:]
     for better in (_near, _apart):
@@ -77,8 +79,11 @@ def _changed(
     beside: Sequence[Standing],
     better: Callable[[Sequence[Standing]], bool],
 ) -> list[Standing]:
-    """Return `chosen` with its last possible member swapped for the first of `others` who satisfies `better`,
-    without losing the grid resident. Unchanged if there is none.
+    """Return the `chosen` supervisor candidates with one, as late as possible, swapped for the first of `others`
+    who makes the group satisfy `better`.
+
+    `beside` are already seated. The swap never loses the only resident of the project's grid; without a suitable
+    one, `chosen` is returned unchanged.
     """
     had = _near([*beside, *chosen])
     for one in (one for one in others if better([*beside, *chosen, one])):
@@ -91,10 +96,10 @@ def _changed(
 
 
 def _near(group: Sequence[Standing]) -> bool:
-    """Return whether anyone in the group lives in the project's grid."""
+    """Return whether any of these supervisor candidates lives in the project's grid."""
     return any(one.near for one in group)
 
 
 def _apart(group: Sequence[Standing]) -> bool:
-    """Return whether the group spans more than one household."""
+    """Return whether these supervisor candidates come from more than one household."""
     return len({one.household for one in group}) > 1

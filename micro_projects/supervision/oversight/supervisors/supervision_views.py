@@ -100,7 +100,9 @@ def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -
 
 
 def _why_not(about: Project, load: int) -> str:
-    """Return a code for why the current user cannot volunteer; empty if they can or are not signed in."""
+    """Return why the current user cannot volunteer to supervise the project: ``not_on_roll``, ``handles`` (a staff
+    role), ``full`` or ``interested``. Empty if they can or are not signed in.
+    """
     who = get_actor_or_none()
     if who is None:
         return ""

@@ -25,7 +25,7 @@ def _served() -> ColumnElement[bool]:
 
 
 def _unreminded() -> ColumnElement[bool]:
-    """Return the SQL condition that a supervisor has served and had no reminder.
+    """Return the SQL condition that a supervisor has served and had no reminder to write their final report.
 
     It matches the index ``ix_supervisor_unreminded``.
     """
@@ -33,7 +33,9 @@ def _unreminded() -> ColumnElement[bool]:
 
 
 def _over() -> ColumnElement[bool]:
-    """Return the SQL condition that a report is due: the term has ended, or the project is accepted or terminated."""
+    """Return the SQL condition that a supervisor's final report is due: their term has ended, or the project is
+    accepted or terminated.
+    """
     return or_(Supervisor.state == "ended", Project.state.in_(rules.REPORTING))
 
 
@@ -77,19 +79,23 @@ def _to_remind(until: datetime) -> Select[Supervisor]:
 
 
 def _silent(until: datetime) -> ColumnElement[bool]:
-    """Return the SQL condition that a supervisor was asked by `until` and has no report and no reminder."""
+    """Return the SQL condition that a supervisor was asked for their final report by `until`, has not written it
+    and has had no reminder.
+    """
     return _unreminded() & (Supervisor.asked_at <= until) & _nothing_written()
 
 
 def may_owe(now: Moment) -> Exists:
-    """Return a cheap SQL pre-check that some report request or reminder may be due. It can give false positives."""
+    """Return a cheap SQL pre-check that some supervisor may be due a request or reminder to write their final
+    report. It can give false positives.
+    """
     waited = exists().where(_unreminded(), Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS))
     return select(literal(1)).where(waited | _unasked(select(Supervisor.id)).exists()).exists()
 
 
 def owing_lately(now: datetime) -> set[tuple[Any, ...]]:
-    """Return rows identifying supervisors to ask and those whose reminder recently fell due, for the scheduler's
-    change detection.
+    """Return (seat id and timestamps) of supervisors to ask for their final report, and of those whose reminder
+    recently fell due, for the scheduler's change detection.
     """
     until = now - timedelta(days=rules.REPORT_DAYS)
     return {tuple(row) for row in db.session.execute(*_owing_lately(until - LATELY, until))}
@@ -97,8 +103,8 @@ def owing_lately(now: datetime) -> set[tuple[Any, ...]]:
 
 @built_once
 def _owing_lately(since: datetime, until: datetime) -> Executable:
-    """Build the query for supervisors not yet asked, plus those asked between `since` and `until` who need a
-    reminder.
+    """Build the query for supervisors not yet asked for their due final report, plus those asked between `since`
+    and `until` who need a reminder. Selects the seat id and two timestamps.
     """
     seat = select(Supervisor.id, Supervisor.state_since)
     silent = seat.add_columns(Supervisor.asked_at).where(_silent(until), Supervisor.asked_at > since)
@@ -131,7 +137,9 @@ def told(project_id: int) -> Sequence[Told]:
 
 @built_once
 def _told(project_id: int) -> Executable:
-    """Build the query for a project's supervisors and reports, with the columns of `Told`."""
+    """Build the query for (name, when asked, final report or None) of a project's supervisors who were asked for or
+    wrote one.
+    """
     return (
         select(Person.public_name, Supervisor.asked_at, SupervisorReport)
         .select_from(Supervisor)
