@@ -34,7 +34,9 @@ PAYING = ("pay", "release_retention")
 
 
 def gates() -> Iterator[Finding]:
-    """Yield a finding for each contract signed before notice E1 ended, or settlement begun before E3 ended."""
+    """Yield an integrity finding for each contract signed before its award notice (E1) ended, or settlement begun
+    before its acceptance notice (E3) ended.
+    """
     yield from disclosure_checks.behind(BEHIND)
 
 
@@ -94,7 +96,9 @@ def _fen(amount: object) -> int:
 
 
 def plans() -> Iterator[Finding]:
-    """Yield findings for approved amounts that differ from the vote, plans over contract and reused invoices."""
+    """Yield integrity findings for projects' approved amounts that differ from the vote, payment plans that exceed
+    their contract, and reused invoices.
+    """
     voted = (
         select(SubjectRow.code)
         .select_from(Project)

@@ -55,7 +55,9 @@ def select_retention(today: Day) -> Select[*tuple[Any, ...]]:
 
 
 def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:
-    """Select repair orders still awaited after the period for requesting their payment has ended."""
+    """Select (id, order time) of warranty repair orders whose task is still open after the period for requesting
+    payment has ended.
+    """
     query = select(Mending.id, Mending.at).join(Wait, (Wait.what == "mend") & (Wait.ref_id == Mending.id))
     return query.where(Wait.met_at.is_(None), Mending.at <= now - ASKED_WITHIN)
 

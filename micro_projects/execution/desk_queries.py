@@ -143,9 +143,9 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
 
 
 def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
-    """Select contractor representative changes that `actor` may confirm, shaped like task rows.
+    """Select the changes of a contractor's representative that `actor` may confirm, as task list rows.
 
-    The contractor's credit code and name fill the project columns.
+    Rows are ("confirm_speaker", "", NULL deadline, credit code, contractor name, NULL, change id).
     """
     change, firm = SpeakerChange, (Contractor.credit_code, Contractor.name)
     return (
@@ -158,9 +158,10 @@ def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
 
 
 def _strikes_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
-    """Select ledger reversals that await confirmation, shaped like task rows.
+    """Select others' proposed ledger reversals that await confirmation in the actor's areas, as task list rows.
 
-    The posting number fills the title column and the reversal's id the `mending` column.
+    Rows are ("confirm_strike", posting number, NULL deadline, project code, title, reversal id, reversal id again
+    for ordering).
     """
     about = (cast(Strike.number, String), null(), SubjectRow.code, Project.title)
     here = [starts_with(SubjectRow.path, h.path) for h in actor.holdings if h.role in STRIKING]

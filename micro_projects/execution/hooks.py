@@ -106,10 +106,10 @@ def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
 
 
 def waits_for(subject_id: int, notice: Any) -> bool:
-    """Return whether a step of the project is waiting for this notice to take effect.
+    """Return whether a step of the project is waiting for this public notice to take effect.
 
-    In a terminated project only a suspension (E7) waits. Nothing waits for an award notice if the award was
-    cancelled or its contractor is suspended.
+    In a terminated project only a contractor's suspension (E7) waits. Nothing waits for an award notice (E1) if the
+    award was cancelled or its contractor is suspended.
     """
     if notice.kind != "E7" and queries.by_id(subject_id).state == "terminated":
         return False
@@ -120,7 +120,9 @@ def waits_for(subject_id: int, notice: Any) -> bool:
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
-    """Continue a project after its notice of `kind` (E1, E3, E6 or E7) takes effect."""
+    """Take a project's next step after its public notice of `kind` takes effect: E1 (award), E3 (acceptance), E6
+    (variation) or E7 (contractor suspension).
+    """
     project = queries.by_id(subject_id)
     if kind == "E1" and project.state == "procuring" and procurement_queries.award_let_go(project.id):
         if not procurement_award_actions.drop_if_suspended(CLOCK_ACTOR, project, now):
@@ -139,7 +141,9 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
 
 
 def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
-    """Dispatch an upheld objection to the handler for the project notice's kind (E1, E3, E6 or E7)."""
+    """Apply an upheld objection to a project's public notice of an award (E1), acceptance (E3), variation (E6) or
+    contractor suspension (E7).
+    """
     project = queries.by_id(subject_id)
     if outcome != "fact":
         shut_gates([as_corrected(notice, project)], [project.id])
@@ -216,7 +220,8 @@ SILENT = N_("承接单位没有按期说明情况。")
 
 
 def _side(made: Termination) -> Sentence | str:
-    """Return the motion's sentence on whether the contractor responded; empty if there is no contractor.
+    """Return the sentence of a council motion to terminate a project that says whether the contractor responded;
+    empty if there is no contractor.
 
     A late response is ignored so that the text of a called motion does not change.
     """

@@ -108,4 +108,4 @@ def render_payment_sections(project: Project, request: PaymentRequest, actor: Ac
 
 @Event
 def render_refund_statuses(project: SubjectRow, actor: Actor | None, /) -> dict[int, Markup]:
-    """Render, per contribution id, whether its refund has left the bank."""
+    """Render, by pledge number, whether each refund to a project's contributors has left the bank."""

@@ -61,7 +61,9 @@ class Seen:
     """Ids of payments to a replaced or repairing company with which the user has a conflict of interest."""
 
     def gate(self, kind: str, now: datetime, running: str) -> tuple[str, ...]:
-        """Return why the step after a notice is blocked: the message `running`, an open objection, or nothing."""
+        """Return the reasons why the project step after the public notice of `kind` is blocked: the message
+        `running` while its period lasts, an open objection, or an empty tuple.
+        """
         if not self.released(kind, now):
             return (running,)
         held = any(one.kind == kind and one.id in self.objected for one in self.notices)
@@ -295,7 +297,9 @@ def _to_confirm(seen: Seen, by: Actor, can: Can) -> list[Offer]:
 
 
 def _payments(seen: Seen, by: Actor, state: str) -> list[PaymentRequest]:
-    """Return the payment requests in `state` that `by` may process; none for administrators."""
+    """Return the project's payment requests in `state` that `by` may process: not ones they requested, verified or
+    have a conflict of interest in; none for administrators.
+    """
     return [
         one
         for one in seen.payments

@@ -79,7 +79,11 @@ def _begin(
     now: datetime,
     because: str = "",
 ) -> Acceptance:
-    """Create and return the project's next acceptance round; `photos` are the before and after file ids."""
+    """Create and return the project's next acceptance inspection round.
+
+    `photos` are the before and after file ids; `because` is the outcome of the upheld objection that forced a
+    repeat.
+    """
     acceptance = Acceptance(
         project_id=project.id,
         number=queries.next_number(Acceptance, project.id),
@@ -144,7 +148,10 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
 def _post(
     by: Actor, project: Project, acceptance: Acceptance, now: datetime, corrects: Notice | None = None
 ) -> None:
-    """Post the acceptance notice E3, optionally as a correction of an earlier one."""
+    """Post the public notice (E3) that the project passed acceptance, with its checklist and maintainer.
+
+    `corrects` is the earlier notice that this one corrects, if any.
+    """
     assert acceptance.in_use_on is not None
     words = build_message(
         ACCEPTED,

@@ -169,7 +169,11 @@ def _supervised(by: Actor, project: Project) -> Acceptance:
 def _turn(
     by: Actor, project: Project, item: CheckItem, kind: str, text: str, file_id: int | None, now: datetime
 ) -> None:
-    """Record an inspection result or rectification for an item and update the item's state."""
+    """Add a history entry of `kind` (an inspection result or a rectification) to an acceptance checklist item and
+    update its state.
+
+    Raises `Refused` if a required photo is missing.
+    """
     seen = kind not in ("failed", "answered") or file_id is not None or not item.pictured
     require(seen, acceptance_rules.PHOTO_NEEDED)
     step = {**acceptance_rules.TICKS, "failed": "fail", "answered": "answer"}[kind]
@@ -193,9 +197,10 @@ def _fail(by: Actor, project: Project, item: CheckItem, fault: Fault, now: datet
 def _go_on(
     by: Actor, project: Project, acceptance: Acceptance, failed: Sequence[CheckItem], now: datetime
 ) -> None:
-    """Advance the acceptance once every item has been inspected.
+    """Advance a project's acceptance once every checklist item has been inspected; until then do nothing.
 
-    If items are open, the project goes to rectification; otherwise `by` co-signs the acceptance.
+    If items await rectification, the project enters that state and the newly `failed` items are published.
+    Otherwise `by` co-signs and the officer gets a task to confirm.
     """
     items = queries.check_items(acceptance.id)
     stands = acceptance_rules.stands([item.state for item in items])

@@ -179,7 +179,9 @@ def _impressions(project_id: int, before: int, limit: int, *, paged: bool) -> Ex
 
 
 def faults_said(project_id: int) -> tuple[int, int]:
-    """Return how many feedback entries report a fault, and how many of those have no reply."""
+    """Return how many residents' feedback entries on a finished project report a fault, and how many of those have
+    no reply.
+    """
     query = (
         select(func.count(), func.count(ImpressionAnswer.impression_id))
         .select_from(Impression)

@@ -92,7 +92,10 @@ TURNS = {
 
 
 def may_say(text: str, kind: str) -> bool:
-    """Return whether result `kind` is allowed for the item with this text; some items always apply."""
+    """Return whether inspection result `kind` is allowed for the acceptance checklist item with this text.
+
+    Items that always apply cannot be marked `not_applicable`.
+    """
     return kind != "not_applicable" or text not in ALWAYS
 
 

@@ -129,7 +129,10 @@ def cosign(code: str) -> Any:
     follow = url_for("projects.fail_item", code=code, number=wrong[0]) if wrong else ""
 
     def do(at: Any) -> None:
-        """Pass the selected checklist items; raises `Refused` if that would overrule a failure recorded meanwhile."""
+        """Record the selected acceptance checklist items as passed or not applicable.
+
+        Raises `Refused` if the user marked as failed an item that another supervisor has passed meanwhile.
+        """
         if overruled and newest.cosigned_at is None:
             raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
         checking.tick(get_actor(), project, good, at)

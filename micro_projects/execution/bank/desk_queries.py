@@ -66,7 +66,8 @@ def to_check(by: Actor) -> Sequence[ToCheck]:
 
 
 def checks(by: Actor) -> Sequence[tuple[ToCheck, bool]]:
-    """Return (account awaiting verification, whether someone else must verify it) for the actor's finance areas.
+    """Return (payee bank account awaiting call-back verification, whether someone else must verify it) pairs for
+    the actor's finance areas, oldest first.
 
     The flag is set if the actor entered the account, has a conflict of interest or is an administrator.
     """
@@ -123,18 +124,21 @@ class ToPay(NamedTuple):
 
 
 def to_order(by: Actor) -> Sequence[ToPay]:
-    """Return counts of payments and refunds awaiting an order, per paying area.
+    """Return, per paying area, how many released payments and refunds are not yet in a bank payment order.
 
-    Without an account they are listed under the area that should register one: the finance office, or the community
-    if its siblings have their own accounts. The due date is the release deadline. Frozen payments, and deadlines
-    that fell during a freeze, are left out.
+    Without a paying account they are listed under the area that should register one: the finance office, or the
+    community if its siblings have their own. The due date is the earliest release deadline. Frozen payments, and
+    deadlines that fell during a freeze, are left out.
     """
     return [ToPay(*row) for row in db.session.execute(*_to_order(by))]
 
 
 @built_once
 def _to_order(actor: Actor) -> Executable:
-    """Build the query that counts unordered payments and refunds per paying area (see `to_order`)."""
+    """Build the query that counts, per paying area, the payments and refunds not yet in a bank payment order.
+
+    Rows are (area name, area code, count, earliest due date, whether it has a paying account).
+    """
     where = (SubjectRow.path, SubjectRow.place_id)
     limit = select(func.max(Wait.due_at)).where(
         Wait.project_id == PaymentRequest.project_id,
@@ -197,13 +201,17 @@ class Work(NamedTuple):
 
     @property
     def is_whole(self) -> bool:
-        """Whether the account has statements and, if it is closed, they reach its closing day."""
+        """Whether bank statements were imported for this paying account and, if it is closed, they reach its
+        closing day.
+        """
         closed = self.account.closed_at
         return self.until is not None and (closed is None or self.until >= closed.astimezone(ZONE).date())
 
 
 def accounts(place_id: int) -> Sequence[Work]:
-    """Return an area's paying accounts, newest first, each with its outstanding work."""
+    """Return an area's paying bank accounts, newest first, each with its counts of unreconciled lines and payments
+    in transit, and the last day its statements cover.
+    """
     every = [Work(*row) for row in db.session.execute(*_accounts(place_id))]
     last = last_entered(one.account for one in every)
     reached = sorted((one.until, last[one.account.id].id) for one in every if one.until)

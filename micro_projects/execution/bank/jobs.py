@@ -22,8 +22,9 @@ from micro_projects.kernel.jobs import Due, Job
 
 
 def months(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each unpublished month from a cycle's first to its last posting or match, once it has a
-    paying account.
+    """Yield a scheduled job for each ended month whose bank reconciliation is not yet published.
+
+    A cycle's months run from its first to its last ledger posting or bank match, once it has a paying account.
     """
     compared = difference_queries.compared_cycles()
     if not compared:

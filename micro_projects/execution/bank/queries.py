@@ -139,7 +139,7 @@ def account_over(path: str) -> tuple[PayingAccount, str, str] | None:
 
 
 def overlapping(place: Place) -> str | None:
-    """Return the name of an area above or below `place` that has an open paying account, or None."""
+    """Return the name of an ancestor or descendant area of `place` that has an open paying bank account, or None."""
     near = or_(
         PayingAccount.path.in_(people.list_ancestor_paths(place.path)),
         PayingAccount.path.startswith(place.path, autoescape=True),
@@ -181,18 +181,22 @@ class ToOrder(NamedTuple):
 
     @property
     def code(self) -> str:
-        """The end-to-end reference sent to the bank."""
+        """The reference code that identifies this payment or refund in bank files and statements."""
         return (refund_code if self.is_refund else payment_code)(self.project, self.number)
 
     @property
     def is_ready(self) -> bool:
-        """Whether it can be ordered now: the payee has a confirmed account and the money is not frozen."""
+        """Whether this payment or refund can be sent to the bank now: the payee has a confirmed account and the
+        money is not frozen.
+        """
         return self.account_id is not None and not self.is_frozen
 
 
 def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
-    """Build the query for released, unsettled payments in no active order, with `ToOrder`'s columns; `only` adds
-    filters.
+    """Build the query for released contractor payments that are not reversed, on a bank statement or in an active
+    payment order; `only` adds filters.
+
+    Its rows fill `ToOrder`: the payment with its project, payee, amount, due date and bank account.
     """
     account, waiting, back = aliased(PayeeAccount), aliased(PayeeAccount), aliased(Posting)
     debit, released = aliased(LedgerAccount), PaymentRequest.state == "released"
@@ -231,8 +235,9 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
 
 
 def refunds_to_order() -> Select[*tuple[Any, ...]]:
-    """Build the query for refunds to contributors that are in no active order, with the same columns as
-    `left_to_order`.
+    """Build the query for refunds to contributors that are not on a bank statement or in an active payment order.
+
+    Its rows fill `ToOrder`: the refund with its project, payee, amount and bank account.
     """
     account, waiting, debit = aliased(PayeeAccount), aliased(PayeeAccount), aliased(LedgerAccount)
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
@@ -276,20 +281,22 @@ MOST_IN_ORDER = 200
 
 
 def to_order(path: str) -> Sequence[ToOrder]:
-    """Return the unordered payments (earliest due first) and then refunds in and below an area."""
+    """Return the payments (earliest due first) and then the refunds in and below an area that are not yet in a bank
+    payment order.
+    """
     firms, others = db.session.execute(*_to_pay(path)), db.session.execute(*_to_refund(path))
     return [*(ToOrder(*row) for row in firms), *(ToOrder(*row)._replace(is_refund=True) for row in others)]
 
 
 @built_once
 def _to_pay(path: str) -> Executable:
-    """Build the query for unordered payments in and below an area."""
+    """Build the query for released payments in and below an area that are not yet in a bank payment order."""
     return left_to_order(PaymentRequest.project_id.in_(subjects_below("project", [path])))
 
 
 @built_once
 def _to_refund(path: str) -> Executable:
-    """Build the query for unordered refunds in and below an area."""
+    """Build the query for contributors' refunds in and below an area that are not yet in a bank payment order."""
     return refunds_to_order().where(starts_with(SubjectRow.path, path))
 
 
@@ -333,18 +340,18 @@ class InOrder(NamedTuple):
 
     @property
     def code(self) -> str:
-        """The end-to-end reference sent to the bank."""
+        """The reference code that identifies this payment or refund in bank files and statements."""
         return (refund_code if self.ordered.refund_id else payment_code)(self.project, self.number)
 
     @property
     def is_out(self) -> bool:
-        """Whether it is still in this order: neither cancelled nor reported unpaid."""
+        """Whether this payment is still part of its bank payment order: neither cancelled nor reported unpaid."""
         return self.ordered.dropped_at is None
 
     @property
     def still_holds(self) -> bool:
-        """Whether it can still be paid as ordered: the account is usable and the payment is not reversed, paid or
-        frozen.
+        """Whether this line of a bank payment order can still be paid: the payee account is usable and the payment
+        is not reversed, paid or frozen.
         """
         usable = self.account.state == "confirmed" and self.account.holder == self.payee
         stopped = self.is_reversed or self.is_shown or self.is_frozen
@@ -359,7 +366,9 @@ def in_order(order_id: int) -> Sequence[InOrder]:
 
 @built_once
 def _payments_in(order_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for an order's contractor payments, with the columns of `InOrder`."""
+    """Build the query for the contractor payments in a bank payment order, each with its project, payee account and
+    key, and whether it is reversed, paid or frozen.
+    """
     back = exists().where(Posting.act == "reverse", Posting.voucher_id == OrderedPayment.payment_id)
     shown = exists().where(
         Posting.act.in_(PAID_OUT),
@@ -392,7 +401,9 @@ def _payments_in(order_id: int) -> Select[*tuple[Any, ...]]:
 
 @built_once
 def _refunds_in(order_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for an order's refunds, with the columns of `InOrder`."""
+    """Build the query for the contributors' refunds in a bank payment order, each with its project, payee account
+    and key, and whether it is paid or frozen.
+    """
     debit = aliased(LedgerAccount)
     return (
         select(

@@ -102,7 +102,9 @@ def require_may_sign(award: Award, now: datetime) -> None:
 
 
 def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequence[Part]) -> None:
-    """Raise `Refused` unless the amount is positive, within the award and committed funds, and the plan is valid."""
+    """Raise `Refused` unless the contract amount is positive, within the award and committed funds, and the plan of
+    milestones (`parts`) is valid.
+    """
     require(terms.amount > Money(0), NOTHING_TO_MOVE)
     limit = min(awarded, ledger.balance(project.id, "committed"))
     require(terms.amount <= limit, refusals.OVER_APPROVED, amount=terms.amount, limit=limit)
@@ -110,7 +112,9 @@ def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequenc
 
 
 def require_plan(project: Project, terms: Terms, parts: Sequence[Part]) -> None:
-    """Raise `Refused` if the milestone weights, dates, advance or payments do not fit the contract terms."""
+    """Raise `Refused` if the weights, dates or payments of the milestones (`parts`), or the advance, do not fit the
+    contract terms.
+    """
     pack = pack_of(project)
     weights = [part.weight for part in parts]
     require(rules.weights_whole(weights), refusals.WEIGHTS, sum=sum(weights))

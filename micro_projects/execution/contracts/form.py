@@ -77,7 +77,7 @@ class ContractForm(Form):
         return whole
 
     def with_room(self) -> ContractForm:
-        """Pad the form with empty milestone rows up to `ROWS` and return it."""
+        """Pad the contract form with empty milestone rows up to the maximum and return it."""
         while len(self.milestones.entries) < ROWS:
             self.milestones.append_entry()
         return self

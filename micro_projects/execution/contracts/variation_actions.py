@@ -249,7 +249,8 @@ def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) ->
 
 
 def variation_stands(project: Project, by: Actor, now: datetime) -> None:
-    """Put the open variation into effect after notice E6 ends, or let it lapse if that is no longer possible.
+    """Put the project's open contract variation into effect after its public notice (E6) ends, or let it lapse if
+    that is no longer possible.
 
     A freeze on the funds only delays it.
     """
@@ -267,7 +268,9 @@ def variation_stands(project: Project, by: Actor, now: datetime) -> None:
 
 
 def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
-    """Apply an upheld objection to notice E6: outcome `fact` posts a correction, any other voids the variation."""
+    """Apply an upheld objection to a contract variation's public notice (E6): outcome `fact` posts a correction,
+    any other voids the variation.
+    """
     variation = queries.open_variation(project.id)
     if variation is None or variation.state != "noticed" or not is_of_the_last(notice, project):
         return

@@ -20,7 +20,9 @@ LEDGER, PEOPLE = "8 ledger", "9 three people"
 
 
 def lists() -> Iterator[Finding]:
-    """Yield findings for acceptances co-signed with open items, and items passed by the person who did the work."""
+    """Yield integrity findings for project acceptances co-signed with open checklist items, and items passed by the
+    person who did the work.
+    """
     query = select(SubjectRow.code, Acceptance.number).join(
         SubjectRow, SubjectRow.id == Acceptance.project_id
     )

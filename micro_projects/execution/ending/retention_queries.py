@@ -81,7 +81,7 @@ def of_firm(project_id: int, contractor_id: int) -> Sequence[Mending]:
 
 
 def kept(contract_id: int, but: int = 0) -> Money:
-    """Return the retention still held under one contract, less what was requested back or paid for repairs.
+    """Return the retention money still held under one contract, less what was requested back or paid for repairs.
 
     `but` is the id of a payment request to leave out. Other contracts of the project do not count.
     """
@@ -120,7 +120,9 @@ class Standing(NamedTuple):
 
     @property
     def lapsed(self) -> bool:
-        """Whether the order has lapsed with nothing paid or payable, so the defect can be reassigned."""
+        """Whether the warranty repair order has lapsed with nothing paid or payable, so the defect can be
+        reassigned.
+        """
         return not (self.to_ask or self.waiting or self.paid)
 
 

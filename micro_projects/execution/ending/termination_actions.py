@@ -93,9 +93,10 @@ def hear_firm(
     *,
     only_contract: bool = False,
 ) -> Termination:
-    """Record and return a termination proposal, and invite the contractor to respond.
+    """Record and return a proposal to terminate a project, and invite its contractor, if any, to respond.
 
-    `letter` is the notification's message id. `only_contract` marks a replacement, which ends just the contract.
+    `letter` is the notification's message id. `only_contract` marks a contractor replacement, which ends just the
+    contract.
     """
     require(reason.strip(), refusals.REASON_NEEDED)
     require(fault in settlement_rules.FAULTS, refusals.NO_SUCH_PART)

@@ -160,7 +160,9 @@ def replace(code: str) -> Any:
 
 
 def _with_its_side(ending: Termination | None) -> str:
-    """Return a page version made of the termination's id and whether the contractor has responded; "" if none."""
+    """Return a version string for detecting a stale form: the termination proposal's id and whether the contractor
+    has responded; "" if there is none.
+    """
     return f"{ending.id} {ending.heard_at is not None}" if ending else ""
 
 

@@ -29,7 +29,11 @@ def records(contractor_ids: Collection[int]) -> dict[int, Record]:
 
 @built_once
 def _records(contractor_ids: Sequence[int]) -> Executable:
-    """Build the query for each contractor's performance figures: its id, then the arguments of `_record`."""
+    """Build the query for each contractor's performance figures.
+
+    Rows are (id, contracts, contracts ended early, tasks, late tasks, returned milestones, failed acceptances,
+    defects, survey answers, "solved" answers, penalties, terminated projects).
+    """
     return select(
         Contractor.id,
         _of(select(func.count()).select_from(Contract)),

@@ -75,12 +75,16 @@ class Record:
 
     @property
     def on_time(self) -> int | None:
-        """The percentage of steps completed on time, or None if there were no steps."""
+        """The percentage of the contractor's deliveries, acceptance requests and rectifications completed on time,
+        or None if there were none.
+        """
         return (self.steps - self.late) * 100 // self.steps if self.steps else None
 
     @property
     def fixed(self) -> int | None:
-        """The percentage of residents who found the problem solved, or None without answers."""
+        """The percentage of surveyed residents who said the contractor's projects solved their problem, or None
+        without answers.
+        """
         return self.solved * 100 // self.answers if self.answers else None
 
 

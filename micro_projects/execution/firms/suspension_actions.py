@@ -42,7 +42,8 @@ def suspend(
     told: str = "",
     known_at: datetime | None = None,
 ) -> Suspension | None:
-    """Post notice E7 to suspend the project's contractor on a ground in `rules.GROUNDS`.
+    """Post the public notice (E7) to suspend the project's contractor from quoting; `ground` is a key of
+    `rules.GROUNDS`, such as `defect`.
 
     Returns the pending suspension, or None if there is no contract or this ground already led to one. Call it in
     the transaction that establishes the ground. `told` replaces `text` in the notice when that was published
@@ -98,7 +99,9 @@ def _facts(firm: Contractor, made: Suspension) -> dict[str, Any]:
 
 
 def suspension_stands(project: Project, by: Actor, now: datetime) -> None:
-    """Impose and publish the project's suspensions whose notice (E7) has taken effect."""
+    """Impose and publish the suspensions of the project's contractors from quoting whose public notice (E7) has
+    taken effect.
+    """
     permit(by, "project.impose_suspension", project.place_id, project.path)
     for made, firm in firm_queries.to_impose(project.id):
         until = rules.add_months(now.astimezone(ZONE).date(), pack_of(project).suspension_months)
@@ -111,7 +114,9 @@ def suspension_stands(project: Project, by: Actor, now: datetime) -> None:
 
 
 def suspension_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
-    """Apply an upheld objection to notice E7: outcome `fact` posts a correction, any other voids the suspension."""
+    """Apply an upheld objection to the public notice (E7) of a contractor's suspension: outcome `fact` posts a
+    correction, any other voids the suspension.
+    """
     notice = as_corrected(notice, project)
     made = firm_queries.of_notice(notice.id)
     if made is None or made.state != "noticed":
@@ -127,5 +132,5 @@ def suspension_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
 
 
 def _move(made: Suspension, act: str, by: Actor, now: datetime) -> None:
-    """Apply the transition `act` to a suspension."""
+    """Apply the state transition `act` (`impose` or `void`) to a contractor's suspension from quoting."""
     apply_transition(made, SUSPENSION, act, by=by, at=now, contractor=made.contractor_id)

@@ -180,7 +180,11 @@ def open_pool(cycle: Cycle, by: Actor, now: datetime) -> None:
 def reserve(
     by: Actor, subject: SubjectRow, budget: Money, now: datetime, *, by_council: bool = False
 ) -> None:
-    """Move a round's budget from the pool to `reserved` when the round (`subject`) is frozen (X1)."""
+    """Set aside a voting round's budget from the cycle's unallocated funds when the round (`subject`) is frozen
+    (X1).
+
+    Raises `Refused` if the cycle's funds are frozen or insufficient.
+    """
     assert subject.cycle_id is not None
     # Checked even if the pool is empty: a voided round's budget may be waiting for the freeze to be lifted.
     for freeze in freeze_queries.over(subject.cycle_id):
@@ -190,9 +194,10 @@ def reserve(
 
 
 def keep_overshoot(by: Actor, subject: SubjectRow, now: datetime) -> None:
-    """Before a round is voided, cover from the urgent reserve any shortfall for proposals still under review.
+    """Before a voting round is voided, move money from the urgent reserve to the round's budget to cover any
+    shortfall for proposals still under review.
 
-    The amount is limited by the round's remaining overshoot allowance.
+    The amount is limited by how far the round may still exceed its budget.
     """
     assert subject.cycle_id is not None
     cycle_id = subject.cycle_id
@@ -227,7 +232,9 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
 
 
 def release_rest(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """Return the unclaimed rest of the round's budget to the pool after notice D3 (X1)."""
+    """Return the unspent rest of a voting round's budget to the cycle's unallocated funds, once the public notice
+    D3 has ended (X1).
+    """
     permit(by, "funds.release_rest", cycle.place_id, cycle.path)
     amount = queries.balance(cycle.id, "reserved")
     # Another round may have been frozen since the scheduler found this job.

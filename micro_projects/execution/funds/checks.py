@@ -108,7 +108,10 @@ def _disclosed() -> dict[tuple[int, int], Line]:
 
 
 def _withheld() -> set[tuple[str, datetime]]:
-    """Return (kind, time) of money log entries whose facts are missing; invariant 12 checks whether lawfully."""
+    """Return (kind, time) of the public log's money entries whose facts were removed.
+
+    A separate integrity check (invariant 12) decides whether that was lawful.
+    """
     query = (
         select(LogEntry.kind, LogEntry.issued_at)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))

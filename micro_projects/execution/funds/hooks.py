@@ -37,7 +37,9 @@ def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
 
 
 def round_voiding(round_: Any, by: Actor, now: datetime) -> None:
-    """Secure the overshoot for proposals under review before the round is voided and its allowance ends."""
+    """Before a voting round is voided, move money from the urgent reserve to cover proposals still under review
+    that exceed the round's budget.
+    """
     actions.keep_overshoot(by, round_.subject, now)
 
 
@@ -70,7 +72,9 @@ def urgent_available(cycle_id: int) -> Money:
 
 
 def overshoot_available(cycle_id: int) -> Money:
-    """Return how far a round's last project may exceed the budget; zero once the cycle has had an overshoot."""
+    """Return how far a voting round's last funded project may exceed the budget: the urgent reserve less urgent
+    proposals on public notice, or zero if the cycle has already exceeded it once.
+    """
     if queries.overshot(cycle_id):
         return ZERO
     ordered = Money.sum(one.estimate for one in proposals.urgent_on_notice(cycle_id))

@@ -29,7 +29,7 @@ def release_rest(due: Due, now: datetime) -> None:
 
 
 def months(now: datetime) -> Iterator[Due]:
-    """Yield a due item for each ended month of a cycle whose statement is not yet published."""
+    """Yield a scheduled job for each ended month of a cycle whose ledger statement is not yet published."""
     done, until = queries.disclosed_months(), month_of(now)[0]
     for cycle_id, first, last in queries.months(now):
         yield from (due for due in _months(cycle_id, first, last, until) if due.key not in done)
@@ -37,7 +37,9 @@ def months(now: datetime) -> Iterator[Due]:
 
 @lru_cache(maxsize=CYCLES)
 def _months(cycle_id: int, first: datetime, last: datetime, until: datetime) -> tuple[Due, ...]:
-    """Return a statement job for each month from `first` to `last` that has ended by `until`."""
+    """Return a scheduled job to publish the cycle's ledger statement for each month from `first` to `last` that has
+    ended by `until`.
+    """
     return tuple(Due(f"{cycle_id}:{start:%Y-%m}", end) for start, end in between(first, last) if end <= until)
 
 

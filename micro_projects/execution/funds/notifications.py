@@ -28,7 +28,8 @@ def sent_back(
     now: datetime,
     office: str = "district",
 ) -> None:
-    """Notify person `to` that their record was rejected, or their `office` if they no longer hold that role.
+    """Notify person `to` that the top-up or freeze of funds they recorded was rejected, or everyone with the role
+    `office` if they no longer hold it.
 
     `by` is never notified. `page` is the link's path below the cycle's money page.
     """

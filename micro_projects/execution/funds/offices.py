@@ -16,16 +16,24 @@ OTHER_OFFICE = Refusal(
 
 
 def first(by: Actor, path: str) -> str:
-    """Return the department (`district` or `finance`) under which `by` records an entry."""
+    """Return the department (`district` or `finance`) under which `by` records a funds entry in the area `path`;
+    the other department must confirm it.
+    """
     return next(office for office in OFFICES if by.holds(frozenset({office}), path))
 
 
 def may_confirm(by: Actor, path: str, office: str, person_id: int) -> bool:
-    """Return whether `by` may confirm what `person_id` recorded for `office`: another person and department."""
+    """Return whether `by` may confirm a funds entry that `person_id` recorded for the department `office`: `by`
+    must be another person, in the other department (district or finance).
+    """
     return by.id != person_id and by.holds(frozenset(OFFICES) - {office}, path)
 
 
 def second(by: Actor, path: str, office: str, person_id: int) -> str:
-    """Return the department under which `by` confirms a record. Raises `Refused` unless `may_confirm` holds."""
+    """Return the department (`district` or `finance`) under which `by` confirms a funds entry that `person_id`
+    recorded for `office`.
+
+    Raises `Refused` unless `by` is another person in the other department.
+    """
     require(may_confirm(by, path, office, person_id), OTHER_OFFICE)
     return next(one for one in OFFICES if one != office and by.holds(frozenset({one}), path))

@@ -64,7 +64,9 @@ def _balance(owner_id: int, kind: str) -> Select[Money]:
 
 
 def allowance_left(cycle_id: int) -> Money:
-    """Return the unused part of the adopted round's overshoot allowance; zero if it has none."""
+    """Return how much more the cycle's adopted voting round may spend beyond its budget; zero if it may not exceed
+    it.
+    """
     row = db.session.execute(*_select_allowance_left(cycle_id)).first()
     if row is None or not row[1]:
         return ZERO
@@ -73,7 +75,9 @@ def allowance_left(cycle_id: int) -> Money:
 
 @built_once
 def _select_allowance_left(cycle_id: int) -> Select[Money, int]:
-    """Build the query for the budget and permitted overshoot of a cycle's latest adopted round."""
+    """Build the query for the budget of a cycle's latest adopted voting round and how far it may be exceeded, in
+    basis points.
+    """
     return (
         select(Round.budget, Round.overshoot)
         .join(SubjectRow, SubjectRow.id == Round.id)
@@ -84,7 +88,9 @@ def _select_allowance_left(cycle_id: int) -> Select[Money, int]:
 
 
 def overshot(cycle_id: int) -> Money:
-    """Return the total overshoot posted in a cycle, including for voided rounds, as the trigger counts it."""
+    """Return the total that a cycle has taken from its urgent reserve for spending beyond a voting round's budget,
+    voided rounds included.
+    """
     taken = select(func.sum(Posting.amount)).where(Posting.cycle_id == cycle_id, Posting.act == "overshoot")
     return Money(_fen(db.session.scalar(taken) or 0))
 
@@ -132,7 +138,9 @@ class Line(NamedTuple):
 
 @cache
 def _lines() -> Any:
-    """Build the base query for ledger lines: each posting with its account kinds and subject."""
+    """Build the base query for ledger postings: (number, time, transaction kind, source account kind, destination
+    account kind, amount, subject kind, subject code).
+    """
     debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
     return (
         select(
@@ -261,15 +269,18 @@ class Rest(NamedTuple):
 
 
 def rests() -> Sequence[Rest]:
-    """Return the unclaimed round budgets that can be released.
+    """Return (cycle id, id of the reserving posting, time it became due) for each voting round's unspent budget
+    that can be released.
 
-    The round must be void or notice D3 over, with no proposal still pending and the funds not frozen.
+    The round must be void or its public notice D3 over, with no proposal still pending and the funds not frozen.
     """
     return [Rest(row[0], row[1], row[2]) for row in db.session.execute(*_rests()) if row[2] is not None]
 
 
 def any_rest() -> Exists:
-    """Return a cheap SQL pre-check for `rests`: some cycle with a D3 notice still has reserved money."""
+    """Return a cheap SQL condition by which the scheduler tests whether any cycle with a D3 public notice still
+    holds a voting round's unspent budget.
+    """
     d3 = select(Notice.id).where(Notice.cycle_id == LedgerAccount.owner_id, Notice.kind == "D3").limit(1)
     reserved = select(LedgerAccount.id).where(
         LedgerAccount.kind == "reserved", LedgerAccount.balance > inline_literal(0)
@@ -338,9 +349,10 @@ def under_review(cycle_id: int) -> Money:
 
 
 def promised(cycle_id: int) -> Money:
-    """Return how much of the urgent reserve the cycle's round may still need.
+    """Return how much of the urgent reserve the cycle's voting round may still need for spending beyond its budget.
 
-    This is its overshoot allowance before the count, and the winners' shortfall within that allowance after it.
+    Before the count this is the most it may exceed the budget by; afterwards, the winners' shortfall within that
+    limit.
     """
     allowed = (
         select(Round.budget, Round.overshoot, Round.state)

@@ -65,6 +65,7 @@ class _InvoiceNumber:
     field_flags: ClassVar[dict[str, bool]] = {"required": True}
 
     def __call__(self, form: Any, field: Any) -> None:
+        """Fail validation if the invoice number is blank, unless the payment request is for retention money."""
         if not (field.data or "").strip() and not (form.what.data or "").startswith("retention"):
             raise StopValidation(_l("请填写这一项。"))
 

@@ -163,7 +163,10 @@ def _check(
 def _return(
     by: Actor, project: Project, milestone: Milestone, reason: str, untrue: bool, now: datetime
 ) -> None:
-    """Send a milestone back to the contractor and publish why; suspend the project if the evidence was false."""
+    """Send a milestone back to the contractor for rework and publish why.
+
+    If `untrue` (the evidence was false), the contractor is also put up for suspension from quoting.
+    """
     apply_transition(milestone, MILESTONE, "return", by=by, at=now, project=project.id)
     waiting.open_task(
         project,

@@ -71,7 +71,8 @@ class Plan(NamedTuple):
 
 
 def plan(contract: Contract, milestones: Sequence[Milestone], now: datetime) -> Plan:
-    """Lay out a contract's milestones on a timeline from its start to its latest relevant date.
+    """Lay out a contract's milestones on a timeline chart from its start to its latest relevant date, with
+    positions in percent.
 
     For paused work, pass the time of the pause as `now` so that delays do not grow.
     """

@@ -121,7 +121,9 @@ def _check(code: str, number: int, name: str) -> Any:
     shown = evidence_queries.shown(one.id)
 
     def do(at: Any) -> None:
-        """Record the inspection or verification, unless evidence was submitted after the page was loaded."""
+        """Record the milestone's inspection or verification, unless evidence was submitted after the page was
+        loaded.
+        """
         require_unchanged(evidence_queries.handed_in(one.id))
         said = (form.passed.data == "yes", form.text.data or "", at)
         if name == "verify":

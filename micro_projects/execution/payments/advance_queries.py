@@ -11,7 +11,9 @@ from micro_projects.execution.payments.models import PaymentRequest
 
 
 def unearned_fen() -> ColumnElement[int]:
-    """Return `advance_actions.unearned` as a SQL expression on `Contract`, in fen; it may be negative."""
+    """Return a SQL expression for a `Contract`'s paid advance less the part that verified work has earned, in fen;
+    it may be negative.
+    """
     request = get_alias(PaymentRequest, "advanced")
     had = select(func.coalesce(func.sum(type_coerce(request.amount, BigInteger)), 0)).where(
         request.contract_id == Contract.id, request.kind == "advance", request.state == "released"

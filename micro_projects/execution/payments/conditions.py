@@ -107,7 +107,11 @@ def _under_contract(project: Project, contract: Contract, now: datetime) -> Mone
 def _last_part(
     project: Project, contract: Contract, amount: Money, now: datetime, left: Money
 ) -> list[Condition]:
-    """Return the condition that a possible late penalty stays unpaid; empty if there can be no penalty."""
+    """Return the payment condition that, after paying `amount` of the `left` still payable under the contract,
+    enough remains to cover a possible late penalty.
+
+    The list is empty if there can be no penalty.
+    """
     kept = settlement_queries.kept_for_penalty(project, contract, now)
     return (
         [payment_rules.room_for_penalty(amount, max(left - kept, ZERO), min(kept, left))]
@@ -146,7 +150,7 @@ def is_alone(project: Project, contract: Contract) -> bool:
 
 
 def unasked(project: Project, contract: Contract, now: datetime) -> Money:
-    """Return the part of a contractor's claim for which no payment request is pending."""
+    """Return the part of what a contractor is still owed under a contract for which no payment request is pending."""
     plan = settlement_queries.plan(contract.id)
     return max(claims.claim(project, contract, now) - (plan.asked - plan.released), ZERO)
 
@@ -190,6 +194,7 @@ class InWords:
         self.conditions = tuple(conditions)
 
     def __str__(self) -> str:
+        """Return the payment conditions' texts, joined, in the user's language."""
         return "".join(shown(condition) for condition in self.conditions)
 
 

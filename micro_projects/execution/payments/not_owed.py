@@ -16,9 +16,10 @@ from micro_projects.execution.settlement.models import Termination
 
 @cache
 def not_owed() -> ColumnElement[bool]:
-    """Return a SQL condition for payment requests reversed as mistakes after settlement or termination.
+    """Return a SQL condition for payment requests reversed as mistakes after the project's settlement or
+    termination, whose money is owed to no one.
 
-    The order of the audit trail decides which came first.
+    Advances that were demanded back are excluded. The order of the audit trail decides which came first.
     """
     back, over = get_alias(JournalEntry, "reversed"), get_alias(JournalEntry, "over")
     after = exists().where(

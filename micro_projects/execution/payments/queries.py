@@ -189,23 +189,31 @@ def has_claim(project: Project, person_id: int, today: date, now: datetime | Non
 
 
 def had_a_hand(person_id: int | None, request: PaymentRequest, made: Reversal) -> bool:
-    """Return whether a person requested or released the payment or proposed its reversal, and so may not decide."""
+    """Return whether a person requested or released the payment or proposed its reversal `made`, and so may not
+    confirm or reject that reversal.
+    """
     return person_id in (made.proposed_by, request.released_by, request.requested_by)
 
 
 def tied_to_payee(request_id: int) -> set[int]:
-    """Return the ids of people with a conflict of interest with a request's payee, if that was replaced."""
+    """Return the ids of people with a conflict of interest with a payment request's payee; empty unless the payee
+    is a contractor that was replaced.
+    """
     return set(db.session.scalars(*_select_tied_to_payee(request_id)))
 
 
 @built_once
 def _select_tied_to_payee(request_id: int) -> Select[Any]:
-    """Build the query for the people with a conflict of interest with a payment request's payee."""
+    """Build the query for the ids of people with a conflict of interest with a payment request's payee, if that is
+    a contractor that was replaced.
+    """
     return select_tied_to_payee(request_id)
 
 
 def tied_to(person_id: int, request_ids: Sequence[int]) -> frozenset[int]:
-    """Return the given requests whose payee is a replaced contractor with which the person has a conflict."""
+    """Return the ids of those payment requests whose payee is a replaced contractor with which the person has a
+    conflict of interest.
+    """
     query = _ties(PaymentRequest.id).where(
         PaymentRequest.id.in_(request_ids), BidderTie.person_id == person_id
     )
@@ -213,12 +221,16 @@ def tied_to(person_id: int, request_ids: Sequence[int]) -> frozenset[int]:
 
 
 def select_tied_to_payee(request_id: Any) -> Select[Any]:
-    """Select the people who have a conflict with a request's replaced payee; `request_id` may be a column."""
+    """Select the ids of people with a conflict of interest with a payment request's payee, if that is a contractor
+    that was replaced; `request_id` may be a column.
+    """
     return _ties(BidderTie.person_id).where(PaymentRequest.id == request_id)
 
 
 def _ties(column: Any) -> Select[Any]:
-    """Build the query for `column` over people's ties to replaced contractors that have payment requests."""
+    """Build the query for `column` over payment requests of replaced contractors, joined to people's recorded
+    conflicts of interest with those contractors.
+    """
     return (
         select(column)
         .select_from(PaymentRequest)

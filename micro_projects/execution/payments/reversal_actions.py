@@ -234,7 +234,11 @@ def decline_reversal(
 
 
 def _open(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> Reversal:
-    """Return the pending reversal; raise `Refused` if there is none, or `by` was involved or has a conflict."""
+    """Return a payment's pending reversal for `by` to decide.
+
+    Raises `Refused` if there is none, or `by` requested or released the payment, proposed the reversal or has a
+    conflict of interest.
+    """
     made = require_found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
     require(made.decided_at is None, refusals.NO_REVERSAL)
     require(not payment_queries.had_a_hand(by.person_id, request, made), refusals.REVERSAL_SAME_PERSON)

@@ -72,14 +72,18 @@ def within_plan(amount: Money, left: Money) -> Condition:
 
 
 def checked(state: str) -> Condition:
-    """Return the condition that a supervisor or worker has verified the request."""
+    """Return the payment condition that a supervisor or worker has verified the payment request; it is unmet while
+    `state` is `requested`.
+    """
     if state == "requested":
         return Condition(False, N_("还没有由监督员或社区工作者核对。"), {}, "worker")
     return Condition(True, N_("已经由监督员或社区工作者核对。"))
 
 
 def other_hands(reader: int | None, hands: Sequence[int | None]) -> Condition:
-    """Return the condition that `reader`, the would-be releaser, is not among earlier `hands` (invariant 9)."""
+    """Return the payment condition that the person releasing it (`reader`) is not among those who requested or
+    verified it (`hands`); invariant 9.
+    """
     if reader is not None and reader in hands:
         return Condition(
             False, N_("您已经经手过这笔款：请款、核对、拨付要由三个不同的人办理。"), {}, "finance"
@@ -96,7 +100,9 @@ def money_there(amount: Money, left: Money) -> Condition:
 
 
 def room_for_penalty(amount: Money, left: Money, kept: Money) -> Condition:
-    """Return the condition that the payment leaves `kept` unpaid for a possible late penalty."""
+    """Return the payment condition that `amount` is at most `left`, which is what may be paid after holding back
+    `kept` for a possible late penalty.
+    """
     known = {"left": left, "kept": kept}
     if amount <= left:
         return Condition(True, N_("留出了%(kept)s给可能的逾期违约金。"), known)

@@ -117,7 +117,11 @@ def _may_open(whole: page_queries.ProjectPage, request: PaymentRequest, by: Acto
 
 
 def _buttons(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor | None) -> dict[str, Any]:
-    """Return template flags for whether `by` may advance or return a request, and why not if recused."""
+    """Return the template flags for a payment request's buttons: `returns` (`by` may send it back), `carries` (may
+    verify or release it) and `aside` (why they are recused).
+
+    The dict is empty if they have no action.
+    """
     project = whole.project
 
     def can(name: str) -> bool:
@@ -144,7 +148,9 @@ def _buttons(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor
 def _conditions(
     project: Project, request: PaymentRequest, buyer: invoices.Buyer | None
 ) -> list[dict[str, Any]]:
-    """Return the release conditions as display rows; empty once the request is no longer open."""
+    """Return the conditions for releasing a payment request as display rows (`met`, `text`, `holder`); empty once
+    the request is no longer open.
+    """
     if request.state not in queries.OPEN_PAYMENTS:
         return []
     # The three-person rule is checked only for viewers who could release the payment.
@@ -224,7 +230,8 @@ class Payable(NamedTuple):
 
 
 def _under_each(project: Project, signed: Sequence[Contract]) -> list[Payable]:
-    """Return the payable items under all of a company's contracts, oldest first.
+    """Return the payment request form's options for all of a company's contracts with the project (`signed`),
+    oldest first.
 
     Keys under earlier contracts end in the contract's position, as in `advance@1`.
     """
@@ -241,7 +248,9 @@ def _under_each(project: Project, signed: Sequence[Contract]) -> list[Payable]:
 
 
 def _under(signed: Sequence[Contract], what: str) -> Contract | None:
-    """Return the contract to which the option key `what` refers, or None if `signed` is empty."""
+    """Return the contract among `signed` to which the payment request form's option `what` refers: the nth for a
+    key ending in `@n`, else the latest; None if there are none.
+    """
     n = what.partition("@")[2]
     return signed[int(n) - 1 if n else -1] if signed else None
 

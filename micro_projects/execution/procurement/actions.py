@@ -79,9 +79,10 @@ def reinvite(
 
 
 def may_reinvite(before: Procurement | None) -> bool:
-    """Return whether another invitation may follow `before`.
+    """Return whether another invitation to quote may follow the invitation `before`.
 
-    The limit is two, unless the last one or its award was voided, it was cut short or the project was rescoped.
+    The limit is two, unless the last one or its award was voided, it was cut short by holidays or the project was
+    rescoped.
     """
     if before is None or before.attempt == 1:
         return True
@@ -89,7 +90,7 @@ def may_reinvite(before: Procurement | None) -> bool:
 
 
 def _next_attempt(before: Procurement | None) -> int:
-    """Return whether the next invitation to quote counts as attempt 1 or 2, given the previous one."""
+    """Return the attempt number, 1 or 2, of the invitation to quote that follows `before`."""
     if before is None or _counts_for_nothing(before):
         return 1
     return before.attempt if cut_short(before) else 2
@@ -103,9 +104,9 @@ def cut_short(invitation: Procurement) -> bool:
 
 
 def _counts_for_nothing(invitation: Procurement) -> bool:
-    """Return whether the next invitation counts as a first attempt.
+    """Return whether this invitation to quote is disregarded, so that the next one counts as a first attempt.
 
-    It does if this one was voided or led to an award, or asked one bidder although several are now required.
+    It is if it was voided or led to an award, or asked one bidder although several are now required.
     """
     if invitation.void_at is not None or award_queries.was_awarded(invitation.id):
         return True
@@ -123,12 +124,16 @@ def method(project: Project) -> str:
 
 
 def earliest(project: Project, now: datetime) -> datetime:
-    """Return the earliest opening time for an invitation issued now; a single quotation has no minimum period."""
+    """Return the earliest time at which quotations may be opened if they are invited now; a single quotation has no
+    minimum period.
+    """
     return now if method(project) == "single" else places.due_after(now, pack_of(project).quote_days)
 
 
 def usual_opening(project: Project, now: datetime) -> datetime:
-    """Return the default opening time: 10:00 on the first working day after the quotation period."""
+    """Return the default time for opening quotations invited now: 10:00 on the first working day after the
+    quotation period.
+    """
     return places.due_after(now, pack_of(project).quote_days + 1) - timedelta(hours=14)
 
 

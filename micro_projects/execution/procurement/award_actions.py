@@ -189,7 +189,7 @@ def drop_if_suspended(by: Actor, project: Project, now: datetime) -> bool:
 
 
 def _standing_invitation(project: Project, notice: Notice) -> Procurement | None:
-    """Return the invitation behind an award notice if awards can still be made from it, otherwise None."""
+    """Return the invitation to quote behind an award notice if awards can still be made from it, otherwise None."""
     last = award_queries.procurement(project.id)
     if project.state != "procuring" or last is None or last.void_at is not None:
         return None

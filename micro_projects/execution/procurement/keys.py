@@ -12,12 +12,14 @@ from micro_projects.kernel.key_pairs import KeyPairs
 
 
 def pairs() -> KeyPairs:
-    """Return the key store for open invitations to quote."""
+    """Return the store of key pairs that encrypt sealed quotations until their opening."""
     keys: Path = current_app.extensions["settings"].keys
     return KeyPairs(keys / "quotations")
 
 
 def destroy_once_opened(public_key: bytes) -> None:
-    """Shred an invitation's private key after the current transaction commits; a rollback leaves it intact."""
+    """Shred the private key that decrypts an invitation's sealed quotations, after the current transaction commits;
+    a rollback leaves it intact.
+    """
     file = pairs().path(public_key)
     once_written(lambda: atomic_file.shred(file))

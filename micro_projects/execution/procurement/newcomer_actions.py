@@ -75,7 +75,9 @@ def _won(firms: Collection[int], path: str) -> Executable:
 
 
 def _ask_for_another(role: str, invitations: set[int], now: datetime) -> None:
-    """Request another holder of `role` for these invitations' open tasks that no current holder may do."""
+    """Ask administrators to appoint another holder of `role` for open tasks from which every current holder is
+    recused, in the projects of these invitations to quote.
+    """
     today = now.astimezone(ZONE).date()
     for wait in db.session.scalars(*_waits(role, list(invitations), today)).unique().all():
         waiting.ask_for_another(queries.by_id(wait.project_id), wait.what, wait.holder, now, wait.ref_id)
@@ -83,7 +85,9 @@ def _ask_for_another(role: str, invitations: set[int], now: datetime) -> None:
 
 @built_once
 def _waits(role: str, invitations: Collection[int], today: date) -> Select[Wait]:
-    """Select up to `MOST_ASKED` open tasks of `role`, those without a conflict-free holder first."""
+    """Select a few (`MOST_ASKED`) open tasks of `role` in the projects of these invitations to quote, first those
+    in which every role holder has a conflict of interest.
+    """
     above = get_alias(Place, "above")
     tied = exists().where(
         BidderTie.person_id == RoleHolding.person_id, BidderTie.procurement_id == Procurement.id

@@ -154,7 +154,9 @@ def note_ties(
 
 
 def tie_facts(found_: Sequence[Tie], firms: Sequence[Contractor]) -> list[dict[str, Any]]:
-    """Return relationships as public log facts, with companies and people under their public names."""
+    """Return bidders' relationships and conflicts of interest as public log facts, with companies and people under
+    their public names; only those of `firms` are included.
+    """
     called = {firm.id: firm.name for firm in firms}
     names = people.names([tie.person for tie in found_ if tie.person is not None])
     return [

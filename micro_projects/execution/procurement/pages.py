@@ -87,7 +87,9 @@ def comparison(invitation: Procurement | None) -> Comparison:
 
 
 def _said(tie: BidderTie, firms: dict[int, Contractor], names: dict[int, str]) -> str:
-    """Describe a bidder's tie to another bidder or to an overseer in one translated line."""
+    """Describe, in one translated line, a bidder's relationship with another bidder or with a person who decides on
+    or supervises the project.
+    """
     why, firm = _(procurement_rules.WHYS[tie.why]), firms[tie.contractor_id].name
     if tie.other_id is not None:
         return str(_("%(firm)s和%(other)s：%(why)s", firm=firm, other=firms[tie.other_id].name, why=why))

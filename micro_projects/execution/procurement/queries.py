@@ -49,7 +49,9 @@ class Paper(NamedTuple):
 
 
 def papers_of(invitation: Procurement | None) -> Sequence[Paper]:
-    """Return an invitation's documents: drawings, then the bill of quantities, then others."""
+    """Return the documents of an invitation to quote: drawings, then the bill of quantities, then others; empty for
+    None.
+    """
     if invitation is None:
         return []
     papers = (Paper(*row) for row in db.session.execute(*_papers_of(invitation.id)))
@@ -64,7 +66,9 @@ def _papers_of(procurement_id: int) -> Select[str, File]:
 
 
 def papers_that_hold(before: Procurement | None) -> Sequence[Paper]:
-    """Return the documents that carry over to the next invitation; none if the scope has changed."""
+    """Return the documents of the invitation to quote `before` that carry over to the next one; none if the scope
+    has changed.
+    """
     return papers_of(before) if before and before.void_why != "rescoped" else []
 
 
@@ -81,7 +85,9 @@ def rescoped_since(invitation: Procurement) -> bool:
 
 
 def open_at(moment: datetime) -> Sequence[tuple[Project, Procurement]]:
-    """Return (project, invitation) for unopened invitations whose deadline is after `moment`."""
+    """Return (project, invitation to quote) for the invitations whose quotations are unopened and whose deadline is
+    after `moment`.
+    """
     query = (
         select(Project, Procurement)
         .join(Procurement, Procurement.project_id == Project.id)
@@ -91,7 +97,9 @@ def open_at(moment: datetime) -> Sequence[tuple[Project, Procurement]]:
 
 
 def running_keys() -> set[bytes]:
-    """Return the public keys of unopened invitations, except those of terminated projects."""
+    """Return the public encryption keys of invitations to quote whose quotations are still sealed, except those of
+    terminated projects.
+    """
     query = select(Procurement.public_key).join(Project, Project.id == Procurement.project_id)
     return set(
         db.session.scalars(query.where(Procurement.opened_at.is_(None), Project.state != "terminated"))
@@ -105,7 +113,7 @@ def ties(procurement_id: int) -> Sequence[BidderTie]:
 
 @built_once
 def _ties(procurement_id: int) -> Select[BidderTie]:
-    """Build the query for the bidder ties recorded for an invitation to quote."""
+    """Build the query for the bidders' relationships and conflicts of interest recorded for an invitation to quote."""
     return select(BidderTie).where(BidderTie.procurement_id == procurement_id).order_by(BidderTie.id)
 
 
@@ -140,7 +148,9 @@ def replaced(procurement_id: int) -> set[int]:
 
 
 def rest_for(invitation: Procurement) -> Money | None:
-    """Return the budget left when the invitation was issued, or None if no contractor had been replaced."""
+    """Return the project's remaining budget when the invitation to quote was issued, or None if no contractor had
+    been replaced before it.
+    """
     debit = get_alias(LedgerAccount, "debit")
     inward = case((debit.kind == "committed", Posting.amount), else_=-Posting.amount)
     credit = get_alias(LedgerAccount, "credit")
@@ -182,7 +192,7 @@ def open_to_objections(project_id: int, now: datetime) -> Notice | None:
 
 
 def award_let_go(project_id: int) -> bool:
-    """Return whether the project has a current award and its latest notice (E1) has taken effect."""
+    """Return whether the project has a current award and its latest award notice (E1) has taken effect."""
     newest = notices.newest(project_id, "E1")
     in_force = select(Award.id).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
     return bool(newest and newest[1].released_at and db.session.scalar(in_force))

@@ -35,11 +35,13 @@ class Quoted:
         return Money(self.fen)
 
     def canonical(self) -> bytes:
-        """Return the canonical bytes that are encrypted and hashed."""
+        """Return the quotation's content as the canonical bytes that are encrypted and hashed."""
         value: dict[str, Any] = asdict(self)
         return canonical.dump(value)
 
     def receipt(self) -> str:
-        """Return the receipt: the first 160 bits of the content's SHA-256, as eight base32 groups of four."""
+        """Return the bidder's receipt for this quotation: the first 160 bits of its content's SHA-256, as eight
+        base32 groups of four.
+        """
         bits = int.from_bytes(sha256(self.canonical()).digest()) >> (256 - _BITS)
         return base32.grouped(base32.written(bits, _BITS // 5), 4)

@@ -89,7 +89,9 @@ def ties(bidders: Sequence[Bidder], overseers: Sequence[Overseer]) -> list[Tie]:
 
 
 def _whys(bidder: Bidder, one: Overseer) -> list[str]:
-    """Return the codes of the reasons why an overseer has a conflict of interest with a bidder."""
+    """Return the codes (such as `person`, `phone`, `declared`, `kin`) of the reasons why `one`, who decides on or
+    supervises a project, has a conflict of interest with a bidder.
+    """
     whys = ["person"] if one.person_id == bidder.person_id else _shared(bidder.marks, one.marks)
     if bidder.credit_code in one.credit_codes:
         whys.append("declared")
@@ -101,7 +103,9 @@ def _whys(bidder: Bidder, one: Overseer) -> list[str]:
 
 
 def _shared(a: frozenset[Mark], b: frozenset[Mark]) -> list[str]:
-    """Return the kinds of identifying detail that the two sets have in common, in `WHYS` order."""
+    """Return the kinds of identifying detail (address, phone, name) for which two parties' sets of (kind, hash)
+    pairs share a value.
+    """
     shared = {kind for kind, _ in a & b}
     return [why for why in WHYS if why in shared]
 
@@ -129,5 +133,7 @@ FIRM_SUSPENDED = "suspended"
 
 
 def doubt(amount: Money, money: Money) -> str:
-    """Return `above` if `amount` exceeds the budget, `far_below` if it is under half, otherwise an empty string."""
+    """Return a warning code for a quoted `amount`: `above` if it exceeds the budget `money`, `far_below` if it is
+    under half of it, otherwise an empty string.
+    """
     return "above" if amount > money else "far_below" if amount * 2 < money else ""

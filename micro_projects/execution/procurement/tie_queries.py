@@ -106,7 +106,8 @@ def with_overseers(project: Project, firm: Contractor, now: datetime) -> list[Ti
 
 
 def barred_from(project: Project, request: PaymentRequest, now: datetime) -> set[int]:
-    """Return the ids of people with a conflict of interest with a request's repairing or replaced payee.
+    """Return the ids of people who may not handle a payment request because of a conflict of interest with its
+    payee, if that is a repairing company or a replaced contractor.
 
     A repairing company is compared now; for a replaced contractor the stored results are used.
     """
@@ -140,9 +141,10 @@ def mendings_barred(person_id: int, request_ids: Sequence[int], now: datetime) -
 
 
 def found_tied(person_id: int) -> ColumnElement[bool]:
-    """Return a SQL condition that a person represents the row's `Contractor` or has a stored conflict with it.
+    """Return a SQL condition that a person represents the row's `Contractor` or has a stored conflict of interest
+    with it.
 
-    Only conflicts from invitations that it won count.
+    Only conflicts recorded in invitations to quote that the contractor won count.
     """
     won = exists().where(
         Quotation.contractor_id == Contractor.id,
@@ -160,7 +162,9 @@ def is_tied(person_id: int, firm_id: int, now: datetime) -> bool:
 
 
 def _tied_to_any(person_id: int, firms: ColumnElement[bool], now: datetime) -> bool:
-    """Return whether a person has a recorded or newly detected tie to any contractor matching `firms`."""
+    """Return whether a person has a recorded or newly detected conflict of interest with any contractor matching
+    the SQL condition `firms`.
+    """
     was = {
         row[0]: row[1] for row in db.session.execute(select(Contractor, found_tied(person_id)).where(firms))
     }

@@ -105,7 +105,9 @@ def procure(code: str) -> Any:
 
 
 def _invitation(project: Project) -> Invite:
-    """Return the invitation form, prefilled from the previous invitation or else the approved proposal."""
+    """Return the form for an invitation to quote, prefilled from the previous invitation or else the approved
+    proposal.
+    """
     before, pack = award_queries.procurement(project.id), pack_of(project)
     resolved = proposals.versions([project.proposal_id]).get(project.proposal_id)
     text = or_blank(before.text_told if before else redact_version(resolved).wish if resolved else "")
@@ -208,7 +210,7 @@ def quote(code: str) -> Any:
 
 
 def _which(invitation: Procurement | None) -> int:
-    """Return the invitation's id, or 0 if there is none, for use as a page version."""
+    """Return the id of the invitation to quote, or 0 if there is none, as a version for detecting a stale form."""
     return invitation.id if invitation else 0
 
 

@@ -104,7 +104,9 @@ def has_interest(person_id: int) -> ColumnElement[bool]:
 
 
 def _tied(who: ColumnElement[bool]) -> ColumnElement[bool]:
-    """Return the SQL condition that a tie matching `who` exists with the bidder awarded the project."""
+    """Return the SQL condition that a recorded conflict of interest (`BidderTie`) matching `who` exists with the
+    bidder awarded the outer query's `Project`.
+    """
     won, invited = get_alias(Award, "won"), get_alias(Procurement, "invited")
     return exists().where(
         won.project_id == Project.id,
@@ -223,7 +225,9 @@ def variation_amounts(ids: Sequence[int]) -> dict[int, Money]:
 
 
 def terminations_for_council(place_id: int, now: datetime) -> Sequence[tuple[Project, Termination]]:
-    """Return (project, termination) for proposals ready for the council: the contractor responded or time ran out."""
+    """Return (project, termination proposal) for a community's proposed terminations that are ready for a council
+    vote: the contractor responded, its time ran out or there is none.
+    """
     return [(row[0], row[1]) for row in db.session.execute(*_terminations_for_council(place_id, now))]
 
 
@@ -258,7 +262,9 @@ def is_unfinished(cycle_id: int) -> bool:
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
-    """Return `is_unfinished` as a SQL condition on a cycle id, for the scheduler."""
+    """Return a SQL condition that a cycle has an unfinished project, an open payment, or a contractor's claim or
+    repayment that is pending and not overdue.
+    """
     # Overdue claims and repayments stay open but no longer hold up the cycle.
     overdue = exists().where(
         Wait.project_id == Project.id, Wait.what == "reclaim", Wait.overdue_at.is_not(None)

@@ -18,14 +18,18 @@ SETTLED = (*ASKED_OF, "evaluating")
 
 
 def begin_evaluation(project: Project, number: int, by: Actor, now: datetime) -> None:
-    """Open the task for evaluation `number`; the first one also moves the project to `evaluating`."""
+    """Open the task for residents to evaluate the finished project (survey `number`); the first survey also moves
+    the project to `evaluating`.
+    """
     if project.state == "settled":
         take(project, "begin_evaluation", by=by, at=now)
     waiting.open_task(project, "evaluate", "residents", now, ref_id=number)
 
 
 def evaluated(project: Project, number: int, good: bool, by: Actor, now: datetime) -> None:
-    """Complete an evaluation's task; the first one closes the project, with reservations unless `good`."""
+    """Complete the task for the residents' evaluation `number` of a project; the first evaluation closes the
+    project, with reservations unless `good`.
+    """
     waiting.complete_task(project, "evaluate", now, number)
     if project.state == "evaluating":
         apply_transition(project, MACHINE, "close" if good else "close_with_reservations", by=by, at=now)

@@ -95,7 +95,11 @@ TOLD_BY = {
 
 
 def take(project: Project, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
-    """Apply a project transition listed in `MOVED` and publish it. The caller must check permissions."""
+    """Apply the state transition `act` to a project and publish it in the public log. The caller must check
+    permissions.
+
+    Only for transitions that no other log entry announces (the keys of `MOVED`), such as `replace`.
+    """
     was = project.state
     apply_transition(project, MACHINE, act, by=by, at=at, **facts)
     words = build_message(MOVED[act], code=project.code, title=project.title)

@@ -103,12 +103,12 @@ class Invite(Form):
     )
 
     def papers(self) -> dict[str, Prepared]:
-        """Return the uploaded documents, keyed by their kind in `PAPERS`."""
+        """Return the documents uploaded with an invitation to quote, keyed by kind (`drawing`, `bill`, `other`)."""
         chosen_ = {name: self[name].prepared for name in PAPERS}
         return {name: one for name, one in chosen_.items() if one is not None}
 
     def when(self) -> datetime:
-        """Return the entered opening time as a datetime in the local time zone."""
+        """Return the entered time for opening the quotations, in the local time zone."""
         typed: datetime = self.opens_at.data
         return typed.replace(tzinfo=ZONE)
 

@@ -117,7 +117,9 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
 
 
 def _ask_for_a_term(project: Project, speakers: set[int], now: datetime) -> None:
-    """Notify the representative, officers and administrators if a contractor's representative's role has expired."""
+    """Notify the representatives, officers and administrators if any of the contractor's representatives
+    (`speakers`) no longer holds the contractor role.
+    """
     held = people.holders(project.path, now, ("contractor", "officer", "admin"))
     if without := speakers - {h.person_id for h in held if h.role == "contractor"}:
         told = without | {h.person_id for h in held if h.role != "contractor"}
@@ -164,14 +166,20 @@ def _wait_for_firm(by: Actor, project: Project, until: datetime, now: datetime) 
 
 
 def move_limits(by: Actor, project: Project, now: datetime) -> None:
-    """Recompute the deadlines of a project's open tasks, except overdue ones, after a block begins or ends."""
+    """Recompute the deadlines of a project's open tasks, except overdue ones, after a block such as an objection,
+    freeze or payment hold begins or ends.
+    """
     for wait in queries.waits(project.id):
         if wait.overdue_at is None:
             _move_limit(by, project, wait, now)
 
 
 def _move_limit(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
-    """Clear a blocked task's deadline, or restart it once the block ends; return whether the deadline was updated."""
+    """Clear a project task's deadline while an objection, freeze or hold blocks it, or restart the deadline
+    afterwards; return whether it was updated.
+
+    A council task instead follows its motion to the sub-district.
+    """
     if wait.what in MOTIONS:
         return _follow_motion(by, project, wait, now)
     if wait.what not in HELD:
@@ -258,7 +266,11 @@ def _is_stopped(project: Project, wait: Wait) -> bool:
 
 
 def _leave_open(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
-    """Handle a contractor's missed claim deadline: remind it, publish that and leave the money claimable."""
+    """Handle a contractor's missed deadline for requesting payment: remind it, publish that and leave the money
+    claimable.
+
+    If nothing is left to request, just close the task.
+    """
     due = wait.due_at
     assert due is not None
     again = db.session.get_one(PaymentRequest, wait.ref_id) if wait.what == "request_again" else None

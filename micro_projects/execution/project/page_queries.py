@@ -79,12 +79,15 @@ class ProjectPage:
 
     @property
     def held(self) -> dict[str, Money]:
-        """Alias of `balances`, for backward compatibility."""
+        """The project's ledger account balances by kind; an alias of `balances` for backward compatibility."""
         return self.balances
 
     @property
     def signer(self) -> Contractor | None:
-        """The company that signed `contract`; `contractor` changes as soon as a successor is awarded."""
+        """The company that signed the project's latest contract, or None.
+
+        It differs from `contractor` once a successor is awarded.
+        """
         return db.session.get(Contractor, self.contract.contractor_id) if self.contract else None
 
     @property

@@ -87,7 +87,8 @@ def open_findings(project: Project) -> list[int]:
 
 
 def hands(project: Project, who: Mapping[str, int | None]) -> dict[str, str]:
-    """Replace the person ids in `who` with pseudonyms that are stable within the project (invariant 9).
+    """Return `who` (step name -> person id) with each id replaced by a pseudonym that is stable within the project,
+    for the public log (invariant 9).
 
     They are keyed hashes: anyone can see that the people differ, but not who they are.
     """

@@ -208,7 +208,8 @@ def payment(project_id: int, number: int) -> PaymentRequest:
 
 
 def requested(contract_id: int, kind: str, milestone_id: int | None = None) -> Money:
-    """Return the amount of this kind already requested under a contract, optionally for one milestone.
+    """Return the amount of one payment kind (such as `advance` or `milestone`) already requested under a contract,
+    optionally for one milestone.
 
     Returned and reversed requests do not count, unless they were reversed as not owed.
     """
@@ -248,7 +249,9 @@ def _paid(contract_id: int, kind: str) -> Select[Money]:
 
 
 def done_with(contract_id: int, kind: str) -> Money:
-    """Return the amount of this kind that can no longer be claimed: released, or reversed as not owed."""
+    """Return the amount of one payment kind (such as `advance`) that can no longer be claimed under a contract:
+    released, or reversed as not owed.
+    """
     return _money(db.session.scalar(*_done_with(contract_id, kind)))
 
 

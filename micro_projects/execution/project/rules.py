@@ -20,7 +20,9 @@ BEING_ACCEPTED = ("acceptance", "rectifying")
 
 
 def method(approved: Money, quotations_from: int) -> str:
-    """Return `single` if the amount is below `quotations_from` (in fen), otherwise `several` (X3)."""
+    """Return the procurement method: `single` quotation if the approved amount is below `quotations_from` (in fen),
+    otherwise `several` (X3).
+    """
     return "single" if approved.fen < quotations_from else "several"
 
 
@@ -40,7 +42,9 @@ def weights_whole(weights: Sequence[int]) -> bool:
 
 
 def progress(milestones: Sequence[tuple[int, str]]) -> int:
-    """Return the percentage complete: the total weight of the verified (weight, state) pairs (X5)."""
+    """Return a project's percentage complete from its milestones' (weight, state) pairs: the total weight of the
+    verified ones (X5).
+    """
     return sum(weight for weight, state in milestones if state == "verified")
 
 
@@ -131,5 +135,7 @@ WAITS = {
 
 
 def held_by(what: str, holder: str) -> str:
-    """Return the `HOLDERS` key to display for a task; a repair task belongs to the repairing company."""
+    """Return the code of the party to display as responsible for the project task `what`: `holder`, or `mender`
+    (the repairing company) for a warranty repair.
+    """
     return "mender" if what == "mend" else holder

@@ -68,9 +68,11 @@ def open_task(
     ref_id: int = 0,
     title: str = "",
 ) -> None:
-    """Open task `what` for `holder`, due at `due` or else after the default in `LIMITS`, if there is one.
+    """Open the project task `what` for the role `holder`, due at `due` or else after the cycle rules' default for
+    that task, if there is one.
 
-    If every holder of the role is recused, the administrators are asked to appoint another.
+    `ref_id` is the milestone, payment or other record concerned. If every holder of the role is recused, the
+    administrators are asked to appoint another.
     """
     if due is None and what in LIMITS and project.cycle_id is not None:
         due = places.due_after(now, getattr(cycles.by_id(project.cycle_id).pack, LIMITS[what]))

@@ -68,7 +68,9 @@ def begin_settling(by: Actor, project: Project, now: datetime) -> None:
 
 
 def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    """Resume an existing draft account after a repeated acceptance, restarting its deadlines."""
+    """Resume a project's existing draft final account after a repeated acceptance: reopen its tasks with new
+    deadlines, notify whoever must respond and publish that.
+    """
     days = pack_of(project).settle_days
     waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, days))
     if draft.state in rules.TURNS:
@@ -286,7 +288,9 @@ def require_paid(project: Project, now: datetime | None = None) -> None:
 
 
 def let_ask_all(project: Project, sums: Mapping[int, Money], now: datetime) -> None:
-    """Open a claim task for each contract in `sums` when a project ends, and close those of the others."""
+    """When a project ends, give each contractor in `sums` (contract id -> amount still owed) a task to request
+    payment, and close such tasks of the other contracts.
+    """
     for contract in queries.contracts(project.id):
         if contract.id in sums:
             let_ask(project, contract, sums[contract.id], now, TO_ASK_LEFT)

@@ -46,7 +46,7 @@ def penalty_taken(contract: Contract, now: datetime) -> settlement_queries.Penal
 
 
 def claim(project: Project, contract: Contract, now: datetime) -> Money:
-    """Return what a contractor can still be paid: the amount `owed` less any late penalty."""
+    """Return what a contractor can still be paid under a contract: its unpaid verified work less any late penalty."""
     lost = ZERO
     if contract.ended_at is None and project.state != "terminated":
         settled = queries.settlement(project.id)
@@ -57,7 +57,9 @@ def claim(project: Project, contract: Contract, now: datetime) -> Money:
 
 
 def staying_open(project: Project, now: datetime) -> dict[int, Money]:
-    """Return the unpaid claims whose deadline has passed, keyed by contract id."""
+    """Return the amounts that a project's contractors are still owed but did not request by their deadline, keyed
+    by contract id.
+    """
     limits = _limits(project)
     found = {}
     for contract in queries.contracts(project.id):
@@ -68,7 +70,7 @@ def staying_open(project: Project, now: datetime) -> dict[int, Money]:
 
 
 def times_to_ask(project: Project, now: datetime) -> list[datetime]:
-    """Return the claim deadlines of the project's contractors that are still owed money."""
+    """Return the deadlines for requesting payment of the project's contractors that are still owed money."""
     owed_ = [one for one in queries.contracts(project.id) if claim(project, one, now)]
     return [_until(project, one, now) for one in owed_] + [
         due for contract_id, due in _limits(project).items() if contract_id in {one.id for one in owed_}
@@ -76,12 +78,16 @@ def times_to_ask(project: Project, now: datetime) -> list[datetime]:
 
 
 def kept_under_contract(project: Project, owed_: Money) -> Money:
-    """Return how much of `owed_` can be reserved for contractors: at most the `contracted` balance."""
+    """Return how much of the amount `owed_` to contractors the project can reserve: at most its unpaid contract
+    balance in the ledger.
+    """
     return min(owed_, ledger.balance(project.id, "contracted"))
 
 
 def _until(project: Project, contract: Contract, now: datetime) -> datetime:
-    """Return a contractor's claim deadline, which follows from its replacement, a termination or the draft account."""
+    """Return a contractor's deadline for requesting unpaid money, which follows from its replacement, a termination
+    or the draft final account; a day from `now` if none applies.
+    """
     if contract.ended_at is not None:
         return contract.ended_at + timedelta(days=pack_of(project).pay_days)
     ending = queries.termination(project.id)
@@ -97,7 +103,9 @@ def asked_until(project: Project, carried_at: datetime) -> datetime:
 
 
 def _limits(project: Project) -> dict[int, datetime]:
-    """Return the latest deadline of the open claim tasks, keyed by contract id."""
+    """Return the latest deadline of the project's open tasks for contractors to request payment, keyed by contract
+    id.
+    """
     found: dict[int, datetime] = {}
     for what, ref, contract, due in db.session.execute(*_select_limits(project.id)):
         which = contract if what == "request_again" else ref

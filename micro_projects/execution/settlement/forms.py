@@ -44,7 +44,9 @@ class Dispute(Form):
     other = TextAreaField(_l("其他"), [Optional(), at_most(1000)], description=PUBLIC)
 
     def points(self) -> dict[str, str]:
-        """Return the entered text for each topic in `rules.POINTS`; empty where there is none."""
+        """Return the contractor's objections to the draft final account by topic (`delay`, `work`, `other`); empty
+        where there is none.
+        """
         return {about: self[about].data or "" for about in rules.POINTS}
 
 

@@ -39,7 +39,9 @@ class Replaced:
 
     @property
     def earned(self) -> Money:
-        """The total this contractor is entitled to."""
+        """The total that this replaced contractor is entitled to: payments released, less the unearned advance,
+        plus unpaid verified work.
+        """
         return self.released - self.unearned + self.owed
 
 
@@ -77,7 +79,7 @@ class Account:
 
     @property
     def all_back(self) -> Money:
-        """The total returned to the funding sources so far."""
+        """The total that the project has returned to its funding sources so far."""
         return Money.sum(self.back.values())
 
     @property
@@ -87,12 +89,14 @@ class Account:
 
     @property
     def unpaid(self) -> Money:
-        """The part of `due` that is not yet paid."""
+        """The amount due to the contractor, after any late penalty, that is not yet paid."""
         return max(self.due - self.plan.released, ZERO)
 
     @property
     def remainder(self) -> Money:
-        """The total returned once the account is closed, excluding the penalty and anything owed to contractors."""
+        """The total that the project returns to its funding sources once its final account is closed, excluding the
+        penalty and anything owed to contractors.
+        """
         owed = Money.sum(one.owed for one in self.before)
         return max(self.left - self.unpaid - self.late.stands - owed, ZERO) + self.all_back
 
@@ -109,7 +113,7 @@ class Account:
 
     @property
     def all_unpaid(self) -> Money:
-        """The part of `all_due` that is not yet paid."""
+        """The amount due to the project's current and earlier contractors that is not yet paid."""
         return max(self.all_due - self.all_paid, ZERO)
 
 

@@ -224,7 +224,7 @@ class Plan(NamedTuple):
 
     @property
     def left(self) -> Money:
-        """The amount not yet requested."""
+        """The amount of the contract's payment plan that the contractor has not yet requested."""
         return self.whole - self.asked
 
 
@@ -246,7 +246,9 @@ def within_unpaid(contract: Contract, penalty: Money) -> Money:
 
 
 def _released_at_draft(contract: Contract) -> Select[Any]:
-    """Select the total released when settlement began, by audit trail order; NULL before there is a draft."""
+    """Select the total of a contract's advance and milestone payments that stood released when settlement began, by
+    audit trail order; NULL before there is a draft final account.
+    """
     begun = get_alias(JournalEntry, "begun")
     first = select(func.min(begun.id)).where(
         begun.subject_id == contract.project_id, begun.act == "project.begin_settling"
@@ -272,7 +274,9 @@ def _planned(contract_id: int, *further: Select[Any]) -> list[int]:
 
 @built_once
 def _sums(contract_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for a contract's planned, varied, requested and released totals."""
+    """Build the query for a contract's payment plan: one row of (advance, milestone total, effective variations,
+    requested, released).
+    """
     planned = select(func.sum(Milestone.amount)).where(Milestone.contract_id == contract_id)
     varied = select(func.sum(Variation.amount)).where(
         Variation.contract_id == contract_id, Variation.state == "effective"

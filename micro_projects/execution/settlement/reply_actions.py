@@ -72,7 +72,9 @@ def dispute(by: Actor, project: Project, points: Mapping[str, str], now: datetim
 def answer(
     by: Actor, project: Project, answers: Mapping[str, str], penalty: Money | None, now: datetime
 ) -> None:
-    """Record the officer's answer to every disputed point; `penalty`, if given, is the reduced late penalty."""
+    """Record the officer's answer to every point that the contractor disputes in the draft final account;
+    `penalty`, if given, is the reduced late penalty.
+    """
     permit(by, "project.answer_account", project.place_id, project.path)
     draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     require(by.id != draft.replied_by, refusals.OWN_WORK)
@@ -91,7 +93,9 @@ def answer(
 
 
 def insist(by: Actor, project: Project, text: str, now: datetime) -> None:
-    """Record that the contractor rejects the answer, and refer the dispute for an independent decision."""
+    """Record that the contractor rejects the officer's answer to its dispute of the draft final account, and refer
+    the dispute for an independent decision.
+    """
     draft = _of_contractor(by, project, "insist", now)
     require(text.strip(), refusals.REASON_NEEDED)
     draft.insisted = text
@@ -108,7 +112,8 @@ def decide(
     penalty: Money | None,
     now: datetime,
 ) -> None:
-    """Resolve an account dispute by a joint meeting or a ruling (`how`), optionally reducing the `penalty`.
+    """Resolve a contractor's dispute of the final account by a joint meeting or a ruling (`how`), optionally
+    reducing the late `penalty`.
 
     Raises `Refused` if `by` has handled the project before or has a conflict of interest.
     """
@@ -233,18 +238,22 @@ def _disclose(project: Project, draft: SettlementDraft, now: datetime) -> None:
 
 
 def _took_part(project: Project, draft: SettlementDraft, person_id: int) -> bool:
-    """Return whether a person has already been involved in the final account, e.g. by answering its dispute."""
+    """Return whether a person answered the contractor's dispute of the final account or, by the audit trail, has
+    ever handled the project.
+    """
     return person_id == draft.answered_by or settlement_queries.took_part(project.id, person_id)
 
 
 def free_of(project: Project, draft: SettlementDraft, person_ids: Iterable[int]) -> set[int]:
-    """Return those of `person_ids` who may handle the dispute: no conflict and, to decide it, no earlier part."""
+    """Return those of `person_ids` who may handle a contractor's dispute of the final account: they have no
+    conflict of interest and, for the final ruling, have never handled the project.
+    """
     apart = set(person_ids) - asked_queries.list_recused_people(project.id)
     return {one for one in apart if draft.state != "insisted" or not _took_part(project, draft, one)}
 
 
 def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    """Assign a disputed account to eligible officers, else to district staff, and notify them.
+    """Assign a disputed final account to eligible officers, else to district staff, and notify them.
 
     If no one is eligible, all of them and the administrators are asked for another appointee.
     """

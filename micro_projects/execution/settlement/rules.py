@@ -29,7 +29,7 @@ class Delay:
 
     @property
     def days(self) -> int:
-        """The number of days late; zero if on time."""
+        """The number of days by which the contracted work is late; zero if on time."""
         return max(0, (self.until - self.last).days)
 
 
@@ -113,7 +113,9 @@ DECIDED = {"meeting": N_("三方当面商定"), "decision": N_("街道裁定")}
 
 
 def reply_days(settle_days: int) -> int:
-    """Return the working days allowed for each response: half the settlement period, at least one."""
+    """Return the working days allowed for each response in the review of a draft final account: half the settlement
+    period, at least one.
+    """
     return max(1, settle_days // 2)
 
 

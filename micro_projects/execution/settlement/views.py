@@ -101,7 +101,9 @@ def agree(code: str) -> Any:
 
 
 def _to_agree(project: Project, at: datetime) -> tuple[str, Money, Money]:
-    """Return the draft's state, the total due to the contractor and the penalty."""
+    """Return what the contractor is asked to agree to: (the draft final account's state or "", total due after the
+    late penalty, the penalty).
+    """
     draft, contract = settlement_queries.draft(project.id), parties.contract_in_force(project)
     penalty = claims.penalty_taken(contract, at).stands
     return draft.state if draft else "", settlement_queries.plan(contract.id).whole - penalty, penalty
@@ -135,7 +137,7 @@ def answer_account(code: str) -> Any:
         del form[about]
 
     def do(at: Any) -> None:
-        """Record the submitted answer to each disputed point."""
+        """Record the submitted answer to each point that the contractor disputes in the draft final account."""
         answers = {p.about: form[p.about].data or "" for p in points}
         actions.answer(get_actor(), project, answers, form.penalty.data, at)
 

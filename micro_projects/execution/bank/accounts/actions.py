@@ -111,7 +111,9 @@ def _enter(
 
 
 def _same(live: dict[str, PayeeAccount], holder: str, details: Details) -> PayeeAccount | None:
-    """Return the account in `live` with the same holder and decrypted details, or None."""
+    """Return the bank account in `live` (a payee's accounts by state) with the same holder and decrypted details,
+    or None.
+    """
     for account in live.values():
         wrapped = people.key_of(account.person_id)
         if wrapped is None or account.holder != holder:

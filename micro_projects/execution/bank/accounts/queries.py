@@ -34,13 +34,15 @@ def counts(payee: Any) -> ColumnElement[bool]:
 def counting(
     payee: str, *, contractor: int | None = None, pledge: int | None = None
 ) -> dict[str, PayeeAccount]:
-    """Return the usable and pending accounts of a contractor or pledge, keyed by state."""
+    """Return the bank accounts of a contractor or pledge that await verification or are usable in the name `payee`,
+    keyed by state (`entered`, `confirmed`).
+    """
     whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
     return {one.state: one for one in db.session.scalars(select(PayeeAccount).where(whose, counts(payee)))}
 
 
 def refused(*, contractor: int | None = None, pledge: int | None = None) -> PayeeAccount | None:
-    """Return the latest account of a contractor or pledge if it was rejected, otherwise None."""
+    """Return the latest bank account of a contractor or pledge if finance rejected it, otherwise None."""
     whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
     last = db.session.scalar(select(PayeeAccount).where(whose).order_by(PayeeAccount.id.desc()).limit(1))
     return last if last is not None and last.state == "refused" else None
@@ -58,7 +60,9 @@ def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
 
 
 def working(there: ColumnElement[bool]) -> Subquery:
-    """Build a subquery of (contractor, project, area) for contracts and repair jobs whose project matches `there`."""
+    """Build a subquery of (contractor id, project id, area id, area path) for contracts and repair jobs whose
+    project meets the condition `there`.
+    """
     each = (
         select(model.contractor_id, model.project_id, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == model.project_id)

@@ -19,7 +19,7 @@ from micro_projects.web.context import get_actor
 
 
 def refuse(whose: queries.Served | SubjectRow, waiting: PayeeAccount | None, back: str, **words: Any) -> Any:
-    """Show or process the form that rejects the pending account.
+    """Show or process the form on which finance rejects the payee bank account `waiting`, then redirect to `back`.
 
     Raises `Refused` if none is pending or another account was entered after the form was shown.
     """

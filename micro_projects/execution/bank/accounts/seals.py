@@ -35,7 +35,9 @@ class Words:
 
 
 def seal(wrapped: bytes, kind: str, what: Details | Words) -> bytes:
-    """Encrypt account details or statement text under the wrapped key, bound to `kind`."""
+    """Return bank account details or statement text encrypted under the `wrapped` data key; the label `kind` is
+    needed to decrypt it.
+    """
     return people.vault().seal(wrapped, kind, json.dumps(asdict(what), ensure_ascii=False))
 
 
@@ -56,7 +58,7 @@ def reader(wrapped: bytes) -> Callable[[bytes], Words]:
 
 
 def likeness(wrapped: bytes, sealed: bytes) -> Words:
-    """Decrypt the counterparty and memo pattern of a saved explanation rule."""
+    """Decrypt and return the counterparty and memo pattern of a saved rule that explains bank statement lines."""
     return Words(**json.loads(people.vault().open(wrapped, RULE, sealed)))
 
 

@@ -46,8 +46,8 @@ def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
 
 
 def _booked_apart(cycle_id: int, until: datetime) -> dict[int, date]:
-    """Return posting id -> bank booking date where the posting and its bank line fall on opposite sides of `until`
-    (未达账项).
+    """Return posting id -> bank booking date for a cycle's ledger postings whose matched bank line falls on the
+    other side of the cut-off `until` (timing differences, 未达账项).
     """
     query = (
         select(Posting.id, BankLine.booked_on)
@@ -89,8 +89,11 @@ def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Fore
 def _select_foreign(
     cycle_id: int, paths: Sequence[str], first: date, end: date | None, *, ended: bool
 ) -> Select[*tuple[Any, ...]]:
-    """Build the query for bank lines without a posting from `first` (and before `end` if `ended`), joined to
-    cancelled postings of equal amount.
+    """Build the query for bank statement lines with no ledger posting, booked from `first` (and before `end` if
+    `ended`).
+
+    Rows are (booking date, amount, explanation code, returned payment id, line id, time of a cancelled posting of
+    equal amount, whether only finance's word makes it a return).
     """
     struck = select_struck().where(Strike.cycle_id == cycle_id).subquery()
     match = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
@@ -159,8 +162,8 @@ def disclosed_months() -> frozenset[str]:
 
 
 def newest_entered() -> tuple[int | None, ...]:
-    """Return the highest paying-account id and bank-match id, for detecting that `compared_cycles` may have
-    changed.
+    """Return (highest paying-account id, highest bank-match id), a cheap marker by which the scheduler notices new
+    bank reconciliation work.
     """
     return tuple(db.session.execute(_NEWEST_ENTERED).one())
 
@@ -171,8 +174,8 @@ _NEWEST_ENTERED = select(
 
 
 def compared_cycles() -> Sequence[tuple[int, datetime, datetime | None]]:
-    """Return (cycle id, when a paying account was first registered, time of the last match) for cycles whose area
-    has one.
+    """Return (cycle id, when its first paying bank account was registered, time of its last bank-to-ledger match or
+    None) for each cycle whose area has such an account.
     """
     rows = db.session.execute(*_compared_cycles())
     return [

@@ -47,12 +47,12 @@ class Comparison:
 
     @property
     def count(self) -> int:
-        """The number of entries that only one side has."""
+        """The number of entries that appear only in the ledger or only on the bank statements."""
         return len(self.not_in_bank) + len(self.not_in_ledger)
 
     @property
     def sum(self) -> Money:
-        """The total absolute amount of the differences."""
+        """The total absolute amount of the entries that appear only in the ledger or only on the bank statements."""
         return total(self.not_in_bank) + total(self.not_in_ledger)
 
     def late(self, today: date) -> list[Movement]:
@@ -66,7 +66,9 @@ def total(those: Sequence[Movement | Foreign]) -> Money:
 
 
 def sums(lines: Sequence[Foreign]) -> dict[tuple[str, bool], Side]:
-    """Total the bank-only lines by (explanation code, whether returned). Only these totals are public."""
+    """Return the paid and received totals of bank lines that have no ledger posting, keyed by (explanation code,
+    whether returned). Only these totals are public.
+    """
     of: dict[tuple[str, bool], list[Money]] = {}
     for line in lines:
         of.setdefault((line.ground, line.came_back), []).append(line.amount)

@@ -106,7 +106,7 @@ def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: date
 
 
 def _as_ordered(order: PaymentOrder) -> list[queries.InOrder]:
-    """Return the order's outstanding payments.
+    """Return the payments of a bank payment order that are still to be paid.
 
     Raises `Refused` if the paying account is closed or any of them can no longer be paid as ordered.
     """

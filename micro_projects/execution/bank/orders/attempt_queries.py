@@ -33,15 +33,15 @@ Codes = Mapping[int, str]
 
 
 def not_to_reverse(path: str, payments: Codes) -> set[str]:
-    """Return the codes of re-ordered payments that must not be reversed because the contractor may have or get the
-    money.
+    """Return the codes of those `payments` (id -> code) that must not be reversed in the ledger: they were sent to
+    the bank again after being reported unpaid, so the contractor may have or get the money.
     """
     return {code for code, one in _standings(path, payments, {}).items() if one.not_to_reverse}
 
 
 def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
-    """Return the codes of items that must not be ordered: an unreconciled line may show them paid, or receipt was
-    confirmed.
+    """Return the codes of the payments and refunds in `lines` that must not be sent to the bank: an unreconciled
+    statement line may show them paid, or receipt was confirmed.
 
     A statement can be ahead of the ledger, for example after a restore. A confirmed payment can be paid again only
     after a reversal, which needs two people.
@@ -73,9 +73,9 @@ def confirmed_in(lines: Collection[queries.InOrder]) -> set[str]:
 
 
 def may_have_come_back(path: str, back: BankLine) -> dict[str, back_queries.WentOut]:
-    """Return, by code, the outgoing lines that the incoming line `back` may be a return of.
+    """Return, by payment or order code, the outgoing bank lines that the incoming line `back` may be a return of.
 
-    Excludes confirmed payments that would then be paid again.
+    Excludes payments whose receipt was confirmed and that would then be paid again.
     """
     those = back_queries.may_bring_back(path, back)
     got = statement_queries.payment_codes(confirmed([key for one in those.values() for key in one.payments]))
@@ -86,7 +86,9 @@ def may_have_come_back(path: str, back: BankLine) -> dict[str, back_queries.Went
 
 
 def _standings(path: str, payments: Codes, refunds: Codes) -> dict[str, Standing]:
-    """Return, by code, which actions are blocked for payments and refunds that were once reported unpaid."""
+    """Return, by code, whether bank statement lines block re-ordering, reversing or recording a return of each
+    payment or refund (id -> code) once reported unpaid.
+    """
     tried = _attempts(payments, refunds) if payments or refunds else []
     covered = coverage(path, min(one.since for one in tried)) if tried else None
     lines = _booked(path, tried) if covered else []
@@ -151,9 +153,11 @@ def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
 
 
 def _as_decided(rows: Sequence[tuple[BankLine, BankMatch | None, int | None]]) -> list[Booked]:
-    """Convert (line, match, payment id) rows to `Booked` lines, dropping those explained as unrelated money.
+    """Convert (bank line, reconciliation match, payment id) rows to `Booked` records: each line, whether it is
+    reconciled and which payments it covers.
 
-    Lines offset against each other count only for the payments whose match that undid.
+    Lines explained as unrelated money are dropped. Lines offset against each other count only for the payments
+    whose match that undid.
     """
     said: dict[BankLine, BankMatch] = {}
     paid: dict[BankLine, set[int]] = {}

@@ -73,7 +73,9 @@ def as_xlsx(order: Order) -> bytes:
 
 
 def _rows(order: Order) -> Iterator[tuple[str, ...]]:
-    """Yield one table row per transfer, in `HEADINGS` order."""
+    """Yield one export row per transfer of a bank payment order: sequence number, payee account, name, bank, bank
+    code, amount, currency and memo.
+    """
     for number, one in enumerate(order.transfers, 1):
         to = one.to
         yield (
@@ -116,7 +118,7 @@ def as_xml(order: Order) -> bytes:
 
 
 def _transfer(payment: ET.Element, one: Transfer) -> None:
-    """Append one credit transfer (``CdtTrfTxInf``) to the payment element."""
+    """Append one credit transfer (``CdtTrfTxInf``) to the payment element of an ISO 20022 pain.001 bank file."""
     transfer = ET.SubElement(payment, "CdtTrfTxInf")
     _put(transfer, "PmtId/EndToEndId", one.code)
     _put(transfer, "Amt/InstdAmt", one.amount.plain()).set("Ccy", "CNY")

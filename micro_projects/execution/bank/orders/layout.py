@@ -65,7 +65,7 @@ class Form:
     """0-based column index -> field name."""
 
     def filled(self, order: Order) -> bytes:
-        """Return the template as XLSX with one row per payment.
+        """Return the bank's batch-payment template as XLSX, filled in with one row per transfer of `order`.
 
         Cells are text so that account numbers keep their digits.
         """
@@ -85,7 +85,9 @@ class Form:
         return saved(book)
 
     def _made_free(self, sheet: Any) -> int:
-        """Unmerge cells in the data area and return the first row below any multi-row headings."""
+        """Unmerge cells in the data area of a bank's XLSX payment template and return the first row number below
+        any multi-row headings.
+        """
         merged = [
             cells
             for cells in sheet.merged_cells.ranges
@@ -116,7 +118,9 @@ def read(data: bytes) -> Form:
 
 
 def _places(cells: Sequence[Value]) -> dict[int, str]:
-    """Map column indexes to field names for a heading row, using the first column that matches each field."""
+    """Map column indexes to field names for the heading row of a bank's payment template, using the first column
+    that matches each field.
+    """
     places: dict[int, str] = {}
     for place, cell in enumerate(cells):
         field = _BY_NAME.get(normalize_heading(cell))
@@ -126,7 +130,7 @@ def _places(cells: Sequence[Value]) -> dict[int, str]:
 
 
 def _cells(order: Order, one: Transfer, number: int) -> dict[str, str]:
-    """Return one transfer's cell texts, by field name."""
+    """Return the cell texts of bank transfer `one`, the order's `number`th, keyed by payment template field name."""
     return {
         "number": str(number),
         "payer_number": order.payer.number,

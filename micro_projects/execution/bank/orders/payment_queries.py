@@ -71,7 +71,9 @@ def way(payment_id: int) -> Way | None:
 
 @built_once
 def _way(payment_id: int) -> Executable:
-    """Build the query for a payment's bank status, with the columns of `Way`."""
+    """Build the query for a released payment's progress at the bank: amount, contractor, order state, booking date,
+    payer, and any return, reversal, receipt or earlier failure.
+    """
     debit, back = aliased(LedgerAccount), aliased(Posting)
     ordered = and_(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.dropped_at.is_(None))
     said, meant = aliased(BankMatch), aliased(Posting)

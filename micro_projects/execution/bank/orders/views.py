@@ -75,7 +75,9 @@ def overview(place: str) -> Any:
 
 
 def _turned(place: str, after: dict[str, int], name: str, key: str = "") -> str:
-    """Return the overview URL that pages list `name` to after `key` and keeps the other list's position."""
+    """Return the bank overview URL that advances the list `name` (orders or statements) to the page after `key`;
+    `after` holds both lists' current positions.
+    """
     keys: dict[str, Any] = {one: at or None for one, at in {**after, name: key}.items()}
     return url_for("bank.overview", place=place, _anchor=name, **keys)
 

@@ -44,7 +44,9 @@ class _Written(NamedTuple):
 def import_statement(
     by: Actor, place: Place, account: PayingAccount, ready: Sequence[Ready], now: datetime
 ) -> BankStatement:
-    """Store one file's statements, match their lines automatically and return the last statement."""
+    """Store the bank statements parsed from one file, match their lines to the ledger automatically and return the
+    last statement.
+    """
     permit(by, "bank.import_statement", place.id, place.path)
     kept = write_lines(by, place, account, ready, now)
     for one in kept:
@@ -64,7 +66,11 @@ def import_statement(
 def write_lines(
     by: Actor, place: Place, account: PayingAccount, ready: Sequence[Ready], now: datetime
 ) -> list[_Written]:
-    """Insert a file's statements (possibly one a day) and their lines, except returned payments."""
+    """Insert a file's bank statements and their new lines; return each statement's id, new-line count and
+    returned-payment lines, which the caller inserts.
+
+    Raises `Refused` if a statement, or every line, was imported before.
+    """
     first = queries.next_number(BankStatement, place.id)
     known = known_queries.statements(account.id, [one.digest for one in ready])
     days = [line["booked_on"] for one in ready for line in one.lines]
@@ -105,7 +111,10 @@ def _statement(
 
 
 def _keep(kept: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list[_Written]:
-    """Insert the statements and their new lines, deferring lines that the bank marks as returns."""
+    """Insert bank statements and their new lines, except lines marked as returned payments.
+
+    Returns each statement's id, its number of new lines and those held-back lines by reserved id.
+    """
     db.session.add_all(statement for statement, _fresh in kept)
     db.session.flush()
     keys = iter(bulk.reserve_ids(BankLine, sum(len(fresh) for _one, fresh in kept)))
@@ -121,7 +130,9 @@ def _keep(kept: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list[_Writ
 
 
 def _row(key: int, line: Columns, of: tuple[int, int], returned_id: int | None) -> tuple[Any, ...]:
-    """Return a parsed line as a bulk-insert tuple in `_COLUMNS` order; `of` is (statement id, account id)."""
+    """Return a parsed bank statement line as a tuple for bulk insertion; `key` is its id and `of` is (statement id,
+    account id).
+    """
     return (key, *of, returned_id, line["amount"].fen, line["booked_on"].isoformat(), *_as_it_is(line))
 
 

@@ -74,7 +74,9 @@ def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
 
 @built_once
 def _sent_out(path: str, amounts: Sequence[Money]) -> Executable:
-    """Build the query for returnable payments of these amounts in and below an area (see `sent_out`)."""
+    """Build the query for released payments of these amounts in and below an area that the bank could return: not
+    reversed, and not advances to be repaid in full.
+    """
     debit, back = get_alias(LedgerAccount, "debit"), get_alias(Posting, "back")
     asked_back = or_(
         exists().where(
@@ -157,7 +159,9 @@ def _refunds_out(path: str, amount: Money) -> Executable:
 
 
 def refunds_waiting(matches: Sequence[BankMatch]) -> Sequence[tuple[Pledge, str, str, Money]]:
-    """Return (pledge, project code, title, amount) for the refunds among these matches that are in no active order."""
+    """Return (pledge, project code, title, amount) for the contributors' refunds among these bank-to-ledger matches
+    that are in no active payment order.
+    """
     debit = get_alias(LedgerAccount, "debit")
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
     query = (
@@ -221,8 +225,11 @@ def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
 
 @built_once
 def _not_paid(path: str, came: Money, went: Money, on: date) -> Executable:
-    """Build the query for ordered items reported unpaid yet matched to an outgoing line of at least this amount,
-    booked by `on`.
+    """Build the query for payments and refunds reported unpaid yet matched to an outgoing bank line, which an
+    incoming amount `came` may be returning.
+
+    `went` is that amount negated and `on` the latest booking date. Rows are (area code, order number, ordered
+    payment, match, line).
     """
     paid = Posting.act.in_(PAID_OUT)
     held = Posting.voucher_id == func.coalesce(OrderedPayment.payment_id, OrderedPayment.refund_id)
@@ -298,7 +305,9 @@ def went_by(order: PaymentOrder, one: RefundOut) -> bool:
 
 
 def in_doubt(accounts: Collection[int]) -> set[int | None]:
-    """Return the ids of refunds whose recorded return was undone and whose outgoing line is still unreconciled."""
+    """Return the ids of contributors' refunds on these paying accounts whose recorded return by the bank was undone
+    and whose outgoing line is still unreconciled.
+    """
     return set(db.session.scalars(*_select_in_doubt(list(accounts))))
 
 
@@ -321,7 +330,9 @@ def _select_in_doubt(accounts: Sequence[int]) -> Select[int | None]:
 
 
 def said_together(match: BankMatch) -> Sequence[BankMatch]:
-    """Return the active matches recorded together with `match` for an outgoing line and its return."""
+    """Return the active bank reconciliation records saved together with `match` to offset an outgoing line against
+    its return.
+    """
     query = select(BankMatch).where(
         BankMatch.sent_back, BankMatch.at == match.at, BankMatch.undone_at.is_(None)
     )
@@ -329,9 +340,9 @@ def said_together(match: BankMatch) -> Sequence[BankMatch]:
 
 
 def undone_together(said: Sequence[BankMatch]) -> Sequence[BankMatch]:
-    """Return all the matches that must be undone with `said`.
+    """Return all the bank reconciliation matches that must be undone together with the matches `said`.
 
-    A lump-sum order line and all its returns are undone together.
+    A line that paid a whole order as one sum is undone together with all its returns.
     """
     first, live = said[0], BankMatch.undone_at.is_(None)
     line: int | None = first.line_id

@@ -118,7 +118,9 @@ def find(book: Workbook, told: Mapping[str, str] | None = None) -> Found:
 
 
 def _closest(sheet: Sheet, said: Mapping[str, str]) -> list[str]:
-    """Return the unrecognised headings of the row that most resembles a heading row, for the user to map."""
+    """Return the unrecognised headings of the bank statement row that most resembles a heading row, for the user to
+    map; `said` holds earlier manual mappings.
+    """
     known, best = 1, []
     for row in sheet.rows[:HEADED_WITHIN]:
         heading = [str(cell) for cell in row]
@@ -215,5 +217,7 @@ def _places(heading: Sequence[str], said: Mapping[str, str]) -> tuple[dict[str, 
 
 
 def _names_other(places: Mapping[str, int]) -> bool:
-    """Return whether any counterparty column was found."""
+    """Return whether a bank statement's recognised columns (key -> index) include the counterparty's name or
+    account number.
+    """
     return any(column in places for column in ("name", "number", "other", "payee", "payer"))

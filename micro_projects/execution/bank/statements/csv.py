@@ -140,8 +140,10 @@ def _read(found: columns.Found, today: date, opening: Money | None, closing: Mon
 
 
 def _quiet(above: str, today: date, opening: Money | None, closing: Money | None, own: str) -> Statement:
-    """Build a statement with no lines, ending on the last date in the title `above`, or else at the end of last
-    month. Raises `Refused` unless both balances are given and equal.
+    """Build a bank statement with no transactions for account number `own`, ending on the last date in the title
+    text `above`, or else at the end of last month.
+
+    Raises `Refused` unless both balances are given and equal.
     """
     require(opening is not None and closing is not None, QUIET)
     assert opening is not None and closing is not None
@@ -168,7 +170,8 @@ def _is_zero(cells: Mapping[str, str]) -> bool:
 
 
 def _between(lines: Sequence[Line], opening: Money | None, closing: Money | None, own: str) -> Statement:
-    """Build a statement from ordered lines, deriving missing balances from running ones.
+    """Build the bank statement of account number `own` from ordered lines, deriving missing opening and closing
+    balances from running ones.
 
     Raises `Refused` if that is impossible.
     """
@@ -200,7 +203,11 @@ def _signed(typed: str) -> str:
 
 
 def _without_feet(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
-    """Yield the transaction rows, skipping footers and the count row that some banks put below a "笔数" label."""
+    """Yield a bank statement's transaction rows, skipping footers and the count row that some banks put below a
+    "笔数" label.
+
+    `day` is the date column's heading, used to spot repeated heading rows.
+    """
     before = ""
     for row in rows:
         first = row.cells["first"]
@@ -219,7 +226,8 @@ def _is_foot(row: _Row, day: str) -> bool:
 
 
 def _by_mark(rows: list[_Row]) -> list[_Row]:
-    """Split a single amount column into out and in columns by its debit/credit mark.
+    """Return bank statement rows with a single amount column split into out and in columns by its debit/credit
+    mark.
 
     Signed amounts are left unsplit if the mark column holds business types such as 收费.
     """
@@ -250,7 +258,9 @@ def _unsigned(rows: list[_Row], side: str) -> list[_Row]:
 
 
 def _says_no_way(rows: Sequence[_Row]) -> bool:
-    """Return whether direction is unknowable: one amount column, no debit/credit mark and no signed amount."""
+    """Return whether a bank statement's rows do not show if money came in or went out: one amount column, no
+    debit/credit mark and no signed amount.
+    """
     cells = [row.cells for row in rows]
     if not cells or "way" in cells[0] or {"out", "in"} <= cells[0].keys():
         return False
@@ -287,8 +297,9 @@ def _line(row: _Row, today: date) -> Line:
 
 
 def _named(cells: Mapping[str, str], name: str, number: str) -> tuple[str, str]:
-    """Return the counterparty's (name, account number), falling back to columns `name` and `number`, then to a
-    combined cell.
+    """Return the counterparty's (name, account number) from a bank statement row's cells.
+
+    Falls back to the payer or payee columns keyed `name` and `number`, then to a combined cell.
     """
     said = cells.get("name") or cells.get(name, ""), cells.get("number") or cells.get(number, "")
     if any(said) or not cells.get("other"):
@@ -355,7 +366,7 @@ def _looks_turned(
     counted = len(first.serial) == len(last.serial) and (first.serial + last.serial).isdigit()
 
     def age(line: Line) -> tuple[object, ...]:
-        """Return a key by which later lines compare as greater."""
+        """Return a key by which later bank statement lines compare as greater."""
         opens = line.balance is not None and line.balance - line.amount == opening
         time = [int(part) for part in re.findall(r"\d{1,14}", written[line.line])]
         return line.on, not opens, line.balance == closing, time, counted and line.serial
@@ -364,9 +375,10 @@ def _looks_turned(
 
 
 def _in_order(lines: Sequence[Line], turned: bool) -> tuple[Sequence[Line], int]:
-    """Return the lines oldest first, and the row number at which the running balance breaks (0 if it never does).
+    """Return a bank statement's lines oldest first, and the row number at which the running balance breaks (0 if it
+    never does).
 
-    If the balances fit in both directions, `turned` (newest first) decides.
+    If the balances fit in both directions, `turned` (the file seems to be newest first) decides.
     """
     newest_first = lines[0].on > lines[-1].on
     if any(line.balance is None for line in lines):

@@ -56,7 +56,11 @@ def explain(
 def explain_or_propose(
     by: Actor, place: Place, line: BankLine, ground: str, reason: str, now: datetime
 ) -> None:
-    """Explain one line, or above the limit leave it to a second person. The caller has checked permission."""
+    """Record why a bank line has no ledger posting or, if its month's explained total exceeds the limit, queue the
+    explanation for a second person's review.
+
+    The caller has checked permission.
+    """
     _store(by, place, [_Said(line, ground, reason, None)], now)
 
 
@@ -69,10 +73,10 @@ def explain_together(
     now: datetime,
     *only: ColumnElement[bool],
 ) -> None:
-    """Explain the bank lines with these keys with one reason, all or none. Raises `Refused` if one may be a project
-    payment or was reconciled meanwhile.
+    """Explain the bank lines with these keys as unrelated to projects, with one reason, all or none.
 
-    `only` narrows the lookup and comes from `explain_queries.among`.
+    Raises `Refused` if one may be a project payment or was reconciled meanwhile. `only` holds SQL filters that
+    narrow the lookup.
     """
     permit(by, "bank.settle", place.id, place.path)
     _explain_all(by, place, keys, explain_queries.foreign(place, *only), ground, reason, now)
@@ -88,9 +92,9 @@ def _explain_all(
     now: datetime,
     rule: BankRule | None = None,
 ) -> None:
-    """Store one explanation for all the lines in `keys`.
+    """Store one explanation of why they have no ledger posting for all the bank lines in `keys`.
 
-    Raises `Refused` if a line is not in `there` or the reason is missing.
+    Raises `Refused` if a line is not among the eligible lines `there` or the reason is missing.
     """
     require(keys, refusals.NO_LINES)
     require(ground in rules.GROUNDS and reason.strip(), refusals.REASON_NEEDED)
@@ -110,7 +114,9 @@ class _Said(NamedTuple):
 
 
 def _keep(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int:
-    """Store the explanations, write the audit entry and return how many took effect without review."""
+    """Store explanations of bank lines that have no ledger posting, write the audit entry and return how many took
+    effect without review.
+    """
     count = _store(by, place, said, now)
     journal.write_audit_entry(
         by, "bank.explain", None, now, place=place.id, lines=[one.line.id for one in said]
@@ -119,7 +125,10 @@ def _keep(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int:
 
 
 def _store(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int:
-    """Store explanations and count those in effect: in a month above the limit they wait for a second person."""
+    """Store explanations of bank lines that have no ledger posting and return how many took effect.
+
+    Those in a month whose explained total exceeds the limit wait for a second person's review.
+    """
     db.session.flush()
     above = review_queries.find_months_to_review(place.id, [one.line for one in said])
     at = bulk.encode_instant(now)
@@ -146,10 +155,11 @@ def remember(
     now: datetime,
     *only: ColumnElement[bool],
 ) -> BankRule:
-    """Save and return a rule that explains these lines and all similar ones. `like` is (counterparty, memo text).
+    """Save and return a rule that explains these bank lines, and all similar ones, as unrelated to projects. `like`
+    is (counterparty, memo text).
 
-    Raises `Refused` if the rule is too broad or also matches listed lines that were not selected. `only` narrows
-    the lookup and comes from `explain_queries.among`.
+    Raises `Refused` if the rule is too broad or also matches listed lines that were not selected. `only` holds SQL
+    filters that narrow the lookup.
     """
     permit(by, "bank.settle", place.id, place.path)
     who, words = (one.strip() for one in like)
@@ -184,7 +194,8 @@ def remember(
 def explain_remembered(
     by: Actor, place: Place, now: datetime, waiting: Sequence[Foreign] | None = None
 ) -> int:
-    """Apply the area's saved rules to unreconciled lines (or to `waiting`) and return how many were explained.
+    """Apply the area's saved explanation rules to its unreconciled bank lines (or to `waiting`) and return how many
+    were explained without review.
 
     The caller has checked permission.
     """

@@ -41,12 +41,13 @@ class Foreign(NamedTuple):
 
     @property
     def key(self) -> str:
-        """The line's form value: statement number and line number."""
+        """The value that identifies this bank line in a form: statement number and line number."""
         return f"{self.statement}-{self.line.number}"
 
 
 def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
-    """Return the unreconciled lines that cannot be project money, oldest first; `only` adds filters.
+    """Return the area's unreconciled bank statement lines that cannot be project money, oldest first; `only` adds
+    filters.
 
     Excludes lines that name a payment or a local contractor, are returns, or equal an unmatched ledger movement or
     a posting cancelled around that time. Those need individual decisions.
@@ -102,7 +103,8 @@ def _came_back(words: Words, refunded: Sequence[str]) -> bool:
 
 
 def among(fitting: Sequence[Foreign], read: Sequence[Foreign]) -> ColumnElement[bool]:
-    """Return an SQL condition selecting the `fitting` lines plus any newer than those `read`.
+    """Return an SQL condition selecting the bank lines in `fitting` plus any imported after those in `read`; always
+    true if there are too many to list.
 
     Lines are immutable, so this safely narrows the re-check under the write lock.
     """
@@ -138,7 +140,10 @@ def _firms_in(path: str) -> Executable:
 
 
 def undone(line_ids: Sequence[int]) -> set[int]:
-    """Return those of the line ids whose explanation was undone or rejected. Saved rules skip them."""
+    """Return those of the bank line ids whose explanation was undone or rejected.
+
+    Saved explanation rules skip them.
+    """
     span = (min(line_ids, default=0), max(line_ids, default=0))
     taken_back = select(BankMatch.line_id).where(
         BankMatch.line_id.between(*span), BankMatch.undone_at.is_not(None), BankMatch.posting_id.is_(None)
@@ -179,7 +184,7 @@ def rule(place_id: int, number: int) -> BankRule:
 
 
 def next_number(place_id: int) -> int:
-    """Return the number for the area's next saved rule."""
+    """Return the number for the area's next saved rule for explaining bank lines."""
     return (
         db.session.scalar(select(func.max(BankRule.number)).where(BankRule.place_id == place_id)) or 0
     ) + 1

@@ -48,7 +48,9 @@ def explain_lines(place: str) -> Any:
         form.lines.data = [one.key for one in found[: rules.MOST_TOGETHER]]
 
     def do(now: datetime) -> None:
-        """Explain the selected lines, also saving a rule if requested."""
+        """Record the selected bank lines as unrelated to projects, with the submitted reason, also saving a rule
+        for similar lines if requested.
+        """
         keys, said = form.lines.data or [], (form.ground.data, form.reason.data or "", now, only)
         if form.remember.data:
             explain_actions.remember(get_actor(), here, keys, (who, words), *said)
@@ -56,7 +58,7 @@ def explain_lines(place: str) -> Any:
             explain_actions.explain_together(get_actor(), here, keys, *said)
 
     def page(refused: Refused | None) -> str:
-        """Render the bulk explanation form with any error."""
+        """Render the form for explaining several bank statement lines at once, with any error."""
         return render_template(
             "execution/bank/statements/explain.html",
             place=here,
@@ -92,7 +94,7 @@ def _said(one: Foreign) -> str:
 @bp.get("/c/<place>/bank/rules")
 @allow("bank.look")
 def line_rules(place: str) -> Any:
-    """List the area's saved explanation rules, including deactivated ones."""
+    """List the area's saved rules for explaining bank lines, including deactivated ones."""
     here = get_permitted_place(place, "bank.look")
     return render_template(
         "execution/bank/statements/rules.html",
@@ -111,7 +113,7 @@ def _may_settle(place: Place) -> bool:
 @bp.post("/c/<place>/bank/rules/<int:number>/end")
 @allow("bank.settle")
 def end_line_rule(place: str, number: int) -> Any:
-    """Deactivate a saved explanation rule and redirect to the list."""
+    """Deactivate a saved rule for explaining bank lines and redirect to the list."""
     here = get_permitted_place(place, "bank.settle")
     with begin_write() as now:
         explain_actions.end_rule(get_actor(), here, explain_queries.rule(here.id, number), now)

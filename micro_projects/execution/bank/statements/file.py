@@ -79,8 +79,8 @@ def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> li
 
 
 def _anew(account: PayingAccount, one: Statement, digest: bytes) -> bytes:
-    """Return the digest under which to import a file: its latest one, or a new one if the opening balance was
-    corrected.
+    """Return the duplicate-detection digest under which to import a bank statement file: its latest one, or a new
+    one if the opening balance was corrected.
 
     A known file that now parses to different lines keeps its first digest, so it is rejected as a duplicate.
     """
@@ -99,7 +99,9 @@ def known(account: PayingAccount, found: Sequence[Statement]) -> int:
 
 
 def _marks(account: PayingAccount, one: Statement) -> list[bytes]:
-    """Return each line's keyed fingerprint, using a legacy fingerprint where the line is already stored under one."""
+    """Return the keyed fingerprint that identifies each line of a bank statement across imports, using a legacy
+    fingerprint where the line is already stored under one.
+    """
     index = people.vault().index
     own, *former = [
         [index(seals.LINE, mark) for mark in way] for way in (marks(one.lines), *former_marks(one))

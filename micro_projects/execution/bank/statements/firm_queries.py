@@ -34,7 +34,7 @@ def is_named(firms: Collection[int], line: BankLine, path: str) -> bool:
 
 
 def _names_payment(firms: Collection[int], line: BankLine) -> bool:
-    """Return whether the line cites or returns a payment to one of the contractors `firms`."""
+    """Return whether a bank statement line cites or returns a payment to one of the contractors with ids `firms`."""
     codes = line.codes.split()
     projects = select(SubjectRow.id).where(
         SubjectRow.kind == "project", SubjectRow.code.in_([code.rpartition("-")[0] for code in codes])

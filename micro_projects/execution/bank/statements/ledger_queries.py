@@ -95,10 +95,11 @@ def at_bank() -> ColumnElement[Money]:
 
 @cache
 def _outer() -> Select[*tuple[Any, ...]]:
-    """Build the base query for postings that pass through the bank, oldest first, excluding cancelled ones.
+    """Build the base query for ledger postings that pass through the bank account, oldest first, excluding
+    cancelled ones.
 
-    They have one side outside the bank account. A contributor's share of a repayment has both, and goes out as a
-    refund.
+    Each row has the posting with its cycle, project, payment or refund, whether a bank line is matched to it and,
+    last, whether the money goes out. A contributor's share of a repaid advance goes out as a refund.
     """
     debit, credit, cycle = aliased(LedgerAccount), aliased(LedgerAccount), aliased(SubjectRow)
     voucher = and_(PaymentRequest.id == Posting.voucher_id, Posting.act.in_((*PAID_OUT, "reverse")))
@@ -135,7 +136,9 @@ def _outer() -> Select[*tuple[Any, ...]]:
 
 
 def _outers(query: Executable, values: Mapping[str, Any]) -> list[Outer]:
-    """Execute a query based on `_outer` and return its rows with outgoing amounts negated."""
+    """Execute a query for ledger postings that pass through the bank account and return them with outgoing amounts
+    negated.
+    """
     rows: Iterable[Any] = db.session.execute(query, values)
     return [Outer._make((*row[:4], -row[4] if row[14] else row[4], *row[5:14])) for row in rows]
 
@@ -153,7 +156,9 @@ def _of_cycle(cycle_id: int) -> Executable:
 
 @built_once
 def _not_shown(path: str) -> Executable:
-    """Build the cached query for unmatched bank-side postings in and below an area."""
+    """Build the query for ledger postings in and below an area that pass through the bank account but are not yet
+    matched to a statement line.
+    """
     return _open(path)
 
 
@@ -190,9 +195,10 @@ Names = Mapping[int, frozenset[bytes]]
 
 
 def grouped(rows: Sequence[Outer], firms: Names, others: Names) -> list[Movement]:
-    """Merge postings of one operation and moment into movements; each refund and repayment stays separate.
+    """Merge ledger postings of one operation and moment into the movements that the bank books as single amounts;
+    each refund and repayment stays separate.
 
-    `firms` and `others` give payee blind indexes by project and by pledge.
+    `firms` and `others` give the payees' hashed names and account numbers, by project and by pledge.
     """
     together: dict[tuple[Any, ...], list[Outer]] = {}
     for row in rows:
@@ -265,7 +271,8 @@ def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
 
 
 def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = False) -> list[Movement]:
-    """Return the lump sums that the bank may have booked for the account's orders whose payments are all unmatched.
+    """Return the lump sums that the bank may have booked for the account's payment orders whose payments are all
+    among the unmatched ledger movements `open_`.
 
     Payments reported unpaid may be missing from the sum or may have gone out and come back, so each variant is
     listed. `sure` keeps only variants safe for automatic matching: all or none of the unpaid payments, and no
@@ -295,8 +302,10 @@ def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = Fal
 
 @built_once
 def _whole_orders(account_id: int) -> Select[str, int, int | None, int | None, datetime | None, bool]:
-    """Build the query for the items of an account's sent orders, with when each was dropped and whether it went
-    out.
+    """Build the query for the items of a paying account's orders sent to the bank.
+
+    Rows are (area code, order number, payment id, refund id, when it was dropped from the order, whether the money
+    went out).
     """
     ordered = (OrderedPayment.payment_id, OrderedPayment.refund_id, OrderedPayment.dropped_at)
     this = aliased(PayingAccount)

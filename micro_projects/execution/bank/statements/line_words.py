@@ -66,7 +66,9 @@ def choice(one: Movement, line: Shown) -> str:
 
 
 def came_back(one: RefundOut) -> str:
-    """Return the label for the option that a line is this refund coming back; a line does not say who returned it."""
+    """Return the label of the reconciliation option that an incoming bank line is this contributor's refund coming
+    back.
+    """
     day_ = day(one.line.booked_on)
     return str(
         _("%(day)s退给%(name)s的出资，又回到账户（%(code)s）", day=day_, name=one.pledge.name, code=one.code)
@@ -74,7 +76,9 @@ def came_back(one: RefundOut) -> str:
 
 
 def earlier_attempt(out: BankLine) -> str:
-    """Return the label for the option that a line returns the earlier attempt `out`, which was reported unpaid."""
+    """Return the label of the reconciliation option that an incoming bank line returns the outgoing line `out`,
+    whose payment was reported unpaid.
+    """
     return str(_("%(day)s付出的那一次已退回，已经登记为“银行没有付”", day=day(out.booked_on)))
 
 
@@ -122,7 +126,7 @@ def told(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Told]:
 
 
 def _write_notes(matched: list[Matched], review: BankReview | None, names: Mapping[int, str]) -> list[str]:
-    """Return a line's notes: who explained it and why, and who confirmed or rejected the explanation."""
+    """Return a bank line's display notes: who explained it and why, and who confirmed or rejected the explanation."""
 
     def cite(author: int, reason: str) -> str:
         """Format a reason with its author's name."""
@@ -149,9 +153,10 @@ def read_text(row: BankRow) -> str:
 
 
 def _returned(code: str, number: int, *, is_out: bool) -> tuple[str, str]:
-    """Return (instruction, URL) for a returned payment.
+    """Return (instruction for finance, URL of the reversal page) for payment `number` of project `code`, which the
+    bank returned.
 
-    The URL is empty if it cannot be reversed because it may have been paid again.
+    The URL is empty if `is_out`: the payment may have been paid again, so it cannot be reversed.
     """
     if is_out:
         words = _(
@@ -175,7 +180,9 @@ def _told(
 
 
 def _decided(matched: list[Matched]) -> tuple[str, str, str, str]:
-    """Return (status label, colour tone, description, URL) for a matched or explained line."""
+    """Return (status label, colour tone, description, URL) for a bank line that is matched to the ledger or
+    explained.
+    """
     first = matched[0]
     if first.match.ground:
         state = _("照规则说明") if first.match.rule_id else _("已说明")
@@ -191,7 +198,10 @@ def _decided(matched: list[Matched]) -> tuple[str, str, str, str]:
 def _waiting(
     row: BankRow, open_: list[Movement], back: dict[int, tuple[str, str]]
 ) -> tuple[str, str, str, str]:
-    """Return (status label, colour tone, hint, URL) for an unreconciled line."""
+    """Return (status label, colour tone, hint, URL) for an unreconciled bank line.
+
+    `open_` are the unmatched ledger movements; `back` maps returned payments' ids to (instruction, URL).
+    """
     line = row.line
     if line.returned_id in back:
         return _("款项退回"), "action", *back[line.returned_id]

@@ -73,7 +73,10 @@ def open_movements(account: PayingAccount) -> list[Movement]:
 
 
 def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: datetime) -> None:
-    """Store (line id, movement) matches and notify the payees. A non-empty `reason` marks them as manual."""
+    """Store matches of bank lines to ledger movements, given as (line id, movement), and notify the payees.
+
+    A non-empty `reason` marks them as manual.
+    """
     said = {"by_id": by.id, "by_hand": bool(reason), "reason": reason, "at": now}
     rows = [
         {"line_id": line, "posting_id": posting, **said} for line, one in lines for posting in one.postings
@@ -124,11 +127,11 @@ def _tell_back(movement: Movement, now: datetime) -> None:
 def settle(
     by: Actor, place: Place, account: PayingAccount, line: BankLine, choice: str, reason: str, now: datetime
 ) -> None:
-    """Reconcile a bank line by hand. `choice` is a ledger movement's key, a kind of return, or a key of
-    `rules.GROUNDS`.
+    """Reconcile a bank line by hand. `choice` names a ledger movement, a kind of return, or a reason why the line
+    has no posting (such as a bank fee).
 
-    Above the monthly limit, an explanation takes effect only when a second person confirms it. Raises `Refused` if
-    the line is already reconciled, the amounts differ or the actor has a conflict of interest.
+    Above the monthly limit, such an explanation takes effect only when a second person confirms it. Raises
+    `Refused` if the line is already reconciled, the amounts differ or the actor has a conflict of interest.
     """
     permit(by, "bank.settle", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
@@ -163,9 +166,10 @@ def settle(
 def _out_and_back(
     by: Actor, matches: Sequence[BankMatch], out: BankLine, back: BankLine, reason: str, now: datetime
 ) -> None:
-    """Record that line `back` returns line `out`, undoing `matches` so that their postings await a new payment.
+    """Record that the incoming bank line `back` returns the outgoing line `out`, undoing `matches` so that their
+    ledger postings await a new payment.
 
-    A lump-sum line keeps its other matches.
+    A line that paid a whole order as one sum keeps its other matches.
     """
     for match in matches:
         match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
@@ -176,7 +180,11 @@ def _out_and_back(
 
 
 def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, now: datetime) -> None:
-    """Record that `line` returns the refund `code`, release the refund for a new order and send a notification."""
+    """Record that a bank line returns the contributor's refund `code`.
+
+    Unless it was already ordered again, the refund is released for a new payment order and the staff member who
+    agreed the pledge is notified.
+    """
     back = {one.code: one for one in back_queries.refunds_out(place.path, line.amount)}
     one = require_found(back.get(code), refusals.NOT_EQUAL)
     _out_and_back(by, [one.match], one.line, line, reason, now)

@@ -145,7 +145,9 @@ class BankMatch(Base):
 
     @property
     def said(self) -> str:
-        """The explanation as a key of `rules.SAID_GROUNDS`; empty if matched to a posting."""
+        """Why the bank line has no ledger posting, as a code such as `fee` or `sent_back`; empty if it is matched
+        to a posting.
+        """
         return SENT_BACK if self.sent_back else self.ground
 
 

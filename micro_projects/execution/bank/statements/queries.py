@@ -90,7 +90,7 @@ class BankRow(NamedTuple):
 
 @cache
 def _lines() -> Select[*tuple[Any, ...]]:
-    """Build the base query for bank lines, with the columns of `BankRow`."""
+    """Build the base query for (bank line, its statement's wrapped encryption key, statement number)."""
     return select(BankLine, BankStatement.wrapped, BankStatement.number).join(
         BankStatement, BankStatement.id == BankLine.statement_id
     )
@@ -124,7 +124,9 @@ def undecided_of(
 
 
 def told_apart(accounts: Collection[int]) -> set[tuple[int, int]]:
-    """Return the (line id, posting id) pairs whose match was undone."""
+    """Return the (bank line id, ledger posting id) pairs on these accounts whose match was undone, so that
+    automatic matching skips them.
+    """
     query = (
         select(BankMatch.line_id, BankMatch.posting_id)
         .join(BankLine, BankLine.id == BankMatch.line_id)
@@ -192,7 +194,9 @@ class Matched(NamedTuple):
 
 
 def matches(line_ids: Sequence[int]) -> dict[int, list[Matched]]:
-    """Return the active matches by line id, omitting unreconciled lines."""
+    """Return the active reconciliation results (ledger matches or explanations) by bank line id, omitting
+    unreconciled lines.
+    """
     made: dict[int, list[Matched]] = {}
     for row in db.session.execute(*_matches(line_ids)) if line_ids else ():
         made.setdefault(row[0].line_id, []).append(Matched(*row))
@@ -201,7 +205,10 @@ def matches(line_ids: Sequence[int]) -> dict[int, list[Matched]]:
 
 @built_once
 def _matches(line_ids: Sequence[int]) -> Executable:
-    """Build the query for these lines' active matches, with the columns of `Matched`."""
+    """Build the query for these bank lines' active reconciliation results.
+
+    Rows are (match, posting type, project or cycle code, project title, payment number, whether it is a refund).
+    """
     voucher = and_(PaymentRequest.id == Posting.voucher_id, Posting.act.in_((*PAID_OUT, "reverse")))
     debit = aliased(LedgerAccount)
     what = (SubjectRow.code, Project.title, PaymentRequest.number, debit.kind == "contributed")

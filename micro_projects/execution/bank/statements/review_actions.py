@@ -24,7 +24,7 @@ from micro_projects.web.access import permit
 
 
 def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], now: datetime) -> None:
-    """Put these explanations into effect, all or none."""
+    """Confirm, as the second person, these pending explanations of bank lines unrelated to projects, all or none."""
     pending = _load_for_review(by, place, review_ids, now)
     accounts.require_own_hand(by, now)
     reviews = [one.review for one in pending]
@@ -53,7 +53,7 @@ def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], n
 def reject_explanations(
     by: Actor, place: Place, review_ids: Collection[int], reason: str, now: datetime
 ) -> None:
-    """Reject these pending explanations with a reason, returning their lines to finance."""
+    """Reject these pending explanations of bank lines with a reason, returning the lines to finance."""
     reviews = [one.review for one in _load_for_review(by, place, review_ids, now)]
     require(reason.strip(), refusals.REJECTION_NEEDS_REASON)
     for review in reviews:
@@ -65,7 +65,7 @@ def reject_explanations(
 
 
 def _load_for_review(by: Actor, place: Place, review_ids: Collection[int], now: datetime) -> list[Pending]:
-    """Return the pending explanations with these ids.
+    """Return the pending explanations of bank lines with these ids.
 
     Raises `Refused` if the actor may not review them, wrote one or has a conflict of interest, or if one is no
     longer pending.
@@ -83,7 +83,10 @@ def _load_for_review(by: Actor, place: Place, review_ids: Collection[int], now: 
 
 
 def supersede_pending(by: Actor, line_ids: Collection[int], now: datetime) -> None:
-    """Close the pending explanations of lines that are being decided again. The caller has checked permission."""
+    """Close the explanations awaiting review for bank lines that are being reconciled again.
+
+    The caller has checked permission.
+    """
     db.session.execute(
         update(BankReview)
         .where(BankReview.line_id.in_(line_ids), BankReview.decided_at.is_(None))

@@ -20,17 +20,21 @@ from micro_projects.kernel.money import Money
 
 
 def get_limit() -> Money:
-    """Return the amount that one person may explain without review, per area and month."""
+    """Return the total of bank lines that one person may explain as not project money without review, per area and
+    month.
+    """
     return Money.yuan(current_app.extensions["settings"].bank_review_above)
 
 
 def is_pending() -> ColumnElement[bool]:
-    """Return the SQL condition that a line's explanation awaits a second person's review."""
+    """Return the SQL condition that a bank line's explanation awaits a second person's review."""
     return exists().where(BankReview.line_id == BankLine.id, BankReview.decided_at.is_(None))
 
 
 def _has_explanation(*conditions: ColumnElement[bool]) -> ColumnElement[bool]:
-    """Return the SQL condition that a line has an active explanation, other than a return, that meets `conditions`."""
+    """Return the SQL condition that a bank line has an active explanation of why it has no ledger posting, other
+    than a return, that meets `conditions`.
+    """
     # A payment and its return by the bank cancel out, so they are not counted.
     return exists().where(
         BankMatch.line_id == BankLine.id,
@@ -47,12 +51,12 @@ def is_explained() -> ColumnElement[bool]:
 
 
 def is_confirmed() -> ColumnElement[bool]:
-    """Return the SQL condition that a second person confirmed the line's current explanation."""
+    """Return the SQL condition that a second person confirmed a bank line's current explanation."""
     return _has_explanation(BankMatch.id.in_(select(BankReview.match_id)))
 
 
 def _select_rows(place_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the base query for an area's bank lines, with the columns of `BankRow`."""
+    """Build the base query for an area's (bank line, its statement's wrapped encryption key, statement number)."""
     return (
         select(BankLine, BankStatement.wrapped, BankStatement.number)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
@@ -61,8 +65,8 @@ def _select_rows(place_id: int) -> Select[*tuple[Any, ...]]:
 
 
 def find_months_to_review(place_id: int, lines: Sequence[BankLine]) -> set[date]:
-    """Return the months in which explaining `lines` would exceed the review limit, counting all the area's
-    accounts.
+    """Return the first day of each month in which explaining these bank lines as not project money would exceed the
+    limit for one person, counting all the area's accounts.
     """
     new = [(line.booked_on, line.amount) for line in lines]
     days = [day for day, _ in new]
@@ -80,8 +84,8 @@ def find_months_to_review(place_id: int, lines: Sequence[BankLine]) -> set[date]
 
 
 def list_explained(place_id: int, month: date | None, after: int, limit: int) -> list[BankRow]:
-    """Return a page of an area's explained lines, including pending ones, in import order, optionally for one
-    month.
+    """Return a page of an area's bank lines explained as not project money, including those awaiting review, in
+    import order, optionally for one month.
     """
     query = _select_rows(place_id).where(is_explained(), BankLine.id > after)
     if month is not None:
@@ -103,7 +107,9 @@ class Pending(NamedTuple):
 
 
 def list_pending(place_id: int, *conditions: ColumnElement[bool]) -> list[Pending]:
-    """Return an area's oldest explanations awaiting review, up to `rules.MOST_TOGETHER`."""
+    """Return an area's oldest explanations of bank lines that await a second person's review (up to
+    `rules.MOST_TOGETHER`), each with its line.
+    """
     query = (
         _select_rows(place_id)
         .add_columns(BankReview)
@@ -116,7 +122,7 @@ def list_pending(place_id: int, *conditions: ColumnElement[bool]) -> list[Pendin
 
 
 def find_latest_reviews(line_ids: Collection[int]) -> dict[int, BankReview]:
-    """Return the newest review of each line that has one, by line id."""
+    """Return the newest review of each bank line's explanation, by line id; lines without one are omitted."""
     query = select(BankReview).where(BankReview.line_id.in_(line_ids)).order_by(BankReview.id)
     return {review.line_id: review for review in db.session.scalars(query)} if line_ids else {}
 
@@ -131,7 +137,8 @@ class ToReview(NamedTuple):
 
 
 def count_pending(by: Actor) -> list[ToReview]:
-    """Count the explanations awaiting review in each of the actor's areas.
+    """Count the explanations of bank lines awaiting review in each of the actor's areas: in total, and those
+    written by others.
 
     District staff review only the district's own account.
     """

@@ -35,7 +35,7 @@ def review_explanations(place: str) -> Any:
     here, form = get_permitted_place(place, "bank.review"), ReviewExplanations()
 
     def decide(now: datetime) -> None:
-        """Confirm or reject the selected explanations, according to the button clicked."""
+        """Confirm or reject the selected explanations of bank lines, according to the button clicked."""
         if "reject" in request.form:
             review_actions.reject_explanations(
                 get_actor(), here, _read_ids("reviews"), form.reason.data or "", now
@@ -44,7 +44,7 @@ def review_explanations(place: str) -> Any:
             review_actions.confirm_explanations(get_actor(), here, _read_ids("reviews"), now)
 
     def render(refused: Refused | None) -> str:
-        """Render the review form, listing explanations written by other people, with any error."""
+        """Render the form for reviewing other people's explanations of bank lines, with any error."""
         pending = review_queries.list_pending(here.id, BankReview.by_id != get_actor().id)
         names = people.names([one.review.by_id for one in pending])
         form.reviews.choices = [

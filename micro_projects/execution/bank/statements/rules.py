@@ -137,17 +137,17 @@ class Covered:
 
 
 def digest_after(digest: bytes) -> bytes:
-    """Return the digest for a re-import of a file with corrected balances, which supersedes the import under
-    `digest`.
+    """Return the digest for a re-import of a bank statement file with corrected balances, which supersedes the
+    import under `digest`.
     """
     return hashlib.sha256(digest).digest()
 
 
 def gap_after(statements: Sequence[Covered], since: date = date.min) -> date | None:
-    """Return the first day after which lines are missing, because no next statement opens with a closing balance;
-    or None.
+    """Return the last day covered before the first gap in an account's bank statements, or None if there is no gap.
 
-    Gaps that end before `since` are ignored.
+    A gap is where the next statement does not open with the previous closing balance. Gaps that end before `since`
+    are ignored.
     """
     opened: dict[date, set[Money]] = {}
     closed: dict[date, set[Money]] = {}

@@ -256,7 +256,7 @@ def undo_match(place: str, number: int, line: int) -> Any:
     record_version(_taken_for(row.line.id))
 
     def do(at: datetime) -> None:
-        """Undo the match, unless it has changed since the form was shown."""
+        """Undo the bank line's reconciliation, unless it has changed since the form was shown."""
         if matched := _taken_for(row.line.id):
             require_unchanged(matched)
         match_actions.undo_match(get_actor(), here, row.line, form.reason.data or "", at)

@@ -126,7 +126,9 @@ def _balances(given: list[Element]) -> tuple[Element | None, Element | None]:
 
 
 def _amount(of: Element, default: Element | None = None) -> Money:
-    """Return an element's signed amount (positive is incoming), taking the direction from `default` if it has none.
+    """Return a camt.053 bank statement element's signed amount (positive is incoming), taking the direction from
+    `default` if it has none.
+
     Raises `_Wrong` unless it is CNY in whole fen.
     """
     said = next(iter([*of.all("Amt"), *of.all("AmtDtls/TxAmt/Amt")]), None)
@@ -158,7 +160,9 @@ def _day(of: Element, *paths: str) -> date:
 
 
 def _lines(entry: Element) -> Iterator[Line]:
-    """Yield the lines of a booked ``Ntry``: one per transaction if a batch itemises its amounts, otherwise one."""
+    """Yield the bank statement lines of a camt.053 entry (``Ntry``): one per transaction if a batch itemises its
+    amounts, otherwise one; none unless it is booked.
+    """
     if entry.said("Sts/Cd", "Sts") != "BOOK":
         return
     on, whole = _day(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm"), _amount(entry)

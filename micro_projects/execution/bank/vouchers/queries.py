@@ -45,7 +45,11 @@ def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
 
 @built_once
 def _posted(path: str, since: datetime, until: datetime) -> Executable:
-    """Build the query for payments and reversals posted in a period, with the net amounts paid and retained."""
+    """Build the query for contractor payments and reversals posted in a period in and below an area.
+
+    Rows are (payment request, posting type, time, cycle id, project code, title, contractor name, credit code, net
+    amount paid, net amount retained).
+    """
     debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
 
     def into(kind: str) -> Any:
@@ -76,9 +80,11 @@ def _posted(path: str, since: datetime, until: datetime) -> Executable:
 
 @built_once
 def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
-    """Build the query for advances repaid in a period, with `_posted`'s columns.
+    """Build the query for advances that contractors repaid in a period in and below an area, for accounting
+    vouchers.
 
-    Each uses its contract's last advance for budget codes.
+    Rows are (the contract's last advance request, "reclaim", time, cycle id, project code, title, contractor name,
+    credit code, negated amount, 0).
     """
     other = get_alias(PaymentRequest, "other")
     last = select(func.max(other.id)).where(
@@ -104,8 +110,11 @@ def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
 
 @built_once
 def _struck(path: str) -> Executable:
-    """Build the query for cancelled repayments: the original posting time, then the counter-entry in `_posted`'s
-    columns.
+    """Build the query for advance repayments in and below an area that were recorded in error and cancelled, for
+    accounting vouchers.
+
+    Rows are (original posting time, advance request, "strike", cancellation time, cycle id, project code, title,
+    contractor name, credit code, amount, 0).
     """
     other = get_alias(PaymentRequest, "other")
     last = select(func.max(other.id)).where(
@@ -129,7 +138,9 @@ def _struck(path: str) -> Executable:
 
 
 def _paid(row: Any, codes: Any) -> Paid:
-    """Convert a query row to `Paid`, attaching the payment's budget codes or else the cycle's."""
+    """Convert a row of a ledger payment query to the `Paid` record for an accounting voucher, attaching the
+    payment's budget codes or else the cycle's.
+    """
     request, act, at, cycle_id, project, title, firm, firm_code, out, kept = row
     own = codes.get(request.id) or codes.get(None, {})
     words = {"reverse": "冲回", "reclaim": "收回", "strike": "冲销误记的收回"}.get(act, "付")  # zh only

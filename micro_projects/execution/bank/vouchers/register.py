@@ -11,7 +11,9 @@ HEADINGS = (*_INVOICE.split(), *_CLAIM.split())
 
 
 def registered(one: Registered, state: str) -> list[Cell]:
-    """Return an invoice's table row in `HEADINGS` order, leaving unknown values blank."""
+    """Return an invoice's row of the invoice register export: number, date, seller, amounts, project, request,
+    `state` and how it was entered. Unknown values are blank.
+    """
     request, invoice = one.request, one.invoice
     how = "" if invoice is None else "电子发票" if invoice.is_read else "人工填写"  # zh only
     return [

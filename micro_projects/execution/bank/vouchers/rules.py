@@ -77,7 +77,9 @@ def lines(one: Paid) -> list[Line]:
 
 
 def rows(payments: Sequence[Paid]) -> Iterator[list[Cell]]:
-    """Yield one table row per voucher line, in `HEADINGS` order, leaving zero amounts blank."""
+    """Yield one export row per debit or credit line of these payments' accounting vouchers, leaving zero amounts
+    blank.
+    """
     for number, one in enumerate(payments, 1):
         for line in lines(one):
             codes = one.codes if line.is_spent and one.codes else Codes("", "", "")

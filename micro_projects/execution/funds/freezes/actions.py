@@ -83,7 +83,7 @@ def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
 
 
 def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
-    """Reject a wrongly recorded freeze and notify the person who recorded it."""
+    """Reject a wrongly recorded court or audit freeze of funds and notify the person who recorded it."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     journal.apply_transition(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
     words = build_message(notifications.FREEZE_DECLINED, document=row.document)
@@ -100,7 +100,9 @@ def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: date
 
 
 def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
-    """Confirm and publish the lifting of a freeze, and release a voided round's budget if it was held up."""
+    """Confirm and publish the lifting of a freeze of funds, and release a voided voting round's budget if the
+    freeze held it up.
+    """
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "thaw")
     second = offices.second(by, cycle.path, "district", row.thaw_asked_by or 0)

@@ -26,7 +26,9 @@ class Frozen(NamedTuple):
 
 
 def of_cycle(cycle_id: int) -> Sequence[Frozen]:
-    """Return a cycle's freezes except declined ones, newest first."""
+    """Return a cycle's court or audit freezes of funds, except declined ones, newest first, each with what it
+    covers.
+    """
     return [Frozen(*row) for row in db.session.execute(*_of_cycle(cycle_id))]
 
 
@@ -42,7 +44,7 @@ def _of_cycle(cycle_id: int) -> Select[MoneyFreeze, str, str]:
 
 
 def one(cycle_id: int, number: int) -> Frozen:
-    """Return a cycle's freeze by number. Raises `Refused` (404) if there is none."""
+    """Return a cycle's freeze of funds by number, with what it covers. Raises `Refused` (404) if there is none."""
     query = (
         select(MoneyFreeze, SubjectRow.kind, SubjectRow.code)
         .join(SubjectRow, SubjectRow.id == MoneyFreeze.owner_id)
@@ -65,19 +67,21 @@ def was_in_force(at: Any, *owner_ids: Any) -> ColumnElement[bool]:
 
 
 def over(*owner_ids: int) -> Sequence[MoneyFreeze]:
-    """Return the freezes in force on any of these cycles or projects, oldest first."""
+    """Return the court or audit freezes in force on the funds of any of these cycles or projects, oldest first."""
     return db.session.scalars(*_over(owner_ids)).all()
 
 
 @built_once
 def _over(owner_ids: Sequence[int]) -> Select[MoneyFreeze]:
-    """Build the query for the freezes in force on the given cycles or projects."""
+    """Build the query for the court or audit freezes in force on the funds of the given cycles or projects."""
     query = select(MoneyFreeze).where(MoneyFreeze.owner_id.in_(owner_ids), MoneyFreeze.state.in_(IN_FORCE))
     return query.order_by(MoneyFreeze.id)
 
 
 def is_known(owner_id: int, document: str) -> bool:
-    """Return whether a pending or active freeze with this document number exists for the owner."""
+    """Return whether a pending or active freeze of funds with this document number exists for the cycle or project
+    `owner_id`.
+    """
     query = select(MoneyFreeze.document).where(
         MoneyFreeze.owner_id == owner_id, MoneyFreeze.state.in_((*IN_FORCE, "asked"))
     )
@@ -85,7 +89,7 @@ def is_known(owner_id: int, document: str) -> bool:
 
 
 def next_number(cycle_id: int) -> int:
-    """Return the number for a cycle's next freeze."""
+    """Return the number for a cycle's next freeze of funds."""
     query = select(func.max(MoneyFreeze.number)).where(MoneyFreeze.cycle_id == cycle_id)
     return (db.session.scalar(query) or 0) + 1
 
@@ -100,13 +104,17 @@ class Waiting(NamedTuple):
 
 
 def waiting() -> Sequence[Waiting]:
-    """Return all freezes and unfreezes awaiting confirmation, oldest first."""
+    """Return all requests to freeze or unfreeze funds that await confirmation, oldest first, each with its cycle's
+    code, path and year.
+    """
     return [Waiting(*row) for row in db.session.execute(*_waiting())]
 
 
 @built_once
 def _waiting() -> Executable:
-    """Build the query for freezes awaiting confirmation, with their cycle's code, path and year."""
+    """Build the query for requests to freeze or unfreeze funds that await confirmation, with their cycle's code,
+    path and year.
+    """
     query = (
         select(MoneyFreeze, SubjectRow.code, SubjectRow.path, Cycle.year)
         .join(SubjectRow, SubjectRow.id == MoneyFreeze.cycle_id)

@@ -39,7 +39,9 @@ def new_freeze(place: str, year: int) -> Any:
     form.of.choices = [SelectChoice(code, label) for code, label in offered.items()]
 
     def do(now: datetime) -> int:
-        """Request a freeze on the selected cycle or project and return its number."""
+        """Record the submitted order to freeze the funds of the selected cycle or project, and return the freeze's
+        number.
+        """
         owner = cycle.subject if form.of.data == cycle.code else project(form.of.data)
         return actions.ask(get_actor(), cycle, owner, form.ground.data, form.document.data or "", now).number
 
@@ -58,7 +60,7 @@ def new_freeze(place: str, year: int) -> Any:
 @bp.get("/c/<place>/<int:year>/money/freezes/<int:number>")
 @allow("funds.read")
 def freeze(place: str, year: int, number: int) -> Any:
-    """Show a freeze; until it is confirmed, only district and finance staff can see it."""
+    """Show a court or audit freeze of funds; until it is confirmed, only district and finance staff can see it."""
     community, cycle, who = places.place(place), cycles.cycle(place, year), get_actor_or_none()
     row, kind, code = queries.one(cycle.id, number)
     works = may(who, "funds.confirm_freeze", cycle.place_id, cycle.path)

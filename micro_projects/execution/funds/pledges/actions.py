@@ -148,7 +148,8 @@ def _moved(pledge_id: int, act: str, amount: Money, reference: str, now: datetim
 def back(
     project: SubjectRow, act: str, amounts: Sequence[tuple[str, Money]], now: datetime
 ) -> tuple[list[Move], dict[str, Any]]:
-    """Split a project's unused money between the pool and its contributors, and record each pledge's refund.
+    """Split a project's unused money between the cycle's unallocated funds and the project's contributors, and
+    record each pledge's refund.
 
     `amounts` are (account kind, amount) pairs; shares follow what each source has in the project now. Returns the
     ledger moves, which the caller must post, and the facts to publish.

@@ -30,12 +30,14 @@ class Pledged(NamedTuple):
 
     @property
     def balance(self) -> Money:
-        """The amount received and not refunded."""
+        """The amount received under the contributor's pledge and not refunded."""
         return self.arrived - self.back
 
     @property
     def held(self) -> Money:
-        """Alias of `balance`, for backward compatibility."""
+        """The amount received under the contributor's pledge and not refunded; an alias of `balance` for backward
+        compatibility.
+        """
         return self.balance
 
 

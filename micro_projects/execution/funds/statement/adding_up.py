@@ -37,7 +37,7 @@ class OfProject:
 
     @property
     def balance(self) -> int:
-        """The fen not yet paid, retained or returned."""
+        """The project's money, in fen, that is not yet paid, retained or returned."""
         return self.public + self.others - self.paid - self.retention - self.back
 
     held = balance  # Alias for backward compatibility.
@@ -54,7 +54,9 @@ class Statement:
     """Balances by account kind; those of source accounts are negative."""
 
     def told(self) -> dict[str, Any]:
-        """Return the statement as facts for the public log."""
+        """Return the cycle's financial statement as facts for the public log: balances, totals by transaction kind
+        and totals by project.
+        """
         return {
             "balances": {kind: fen for kind, fen in self.balances.items() if fen},
             "by_act": [
@@ -83,7 +85,9 @@ class Statement:
         return sum(fen for _, _, receives, fen in self._standing() if receives in SOURCES)
 
     def _standing(self) -> list[tuple[str, str, str, int]]:
-        """Return `by_act` with reversed postings and their reversals netted out."""
+        """Return the financial statement's totals as (transaction kind, source account, destination account, fen),
+        with reversed postings and their reversals netted out.
+        """
         sums: Counter[tuple[str, str, str]] = Counter()
         for one in (_in_red(Moved("", *line)) for line in self.by_act):
             sums[one.act, one.gives, one.receives] += one.fen
@@ -91,13 +95,15 @@ class Statement:
 
 
 def _in_red(one: Moved) -> Moved:
-    """Convert a reversal into a negative amount of the flow it undoes; return other totals unchanged."""
+    """Convert a total of ledger reversal postings into a negative amount of the flow they undo; return other totals
+    unchanged.
+    """
     act = STRUCK.get((one.gives, one.receives)) if one.act == "strike" else None
     return Moved(one.subject, act, one.receives, one.gives, -one.fen) if act else one
 
 
 def add_up(moved: Iterable[Moved]) -> Statement:
-    """Build a statement, with totals by flow, project and account, from summed postings."""
+    """Build a cycle's financial statement, with totals by flow, project and account, from summed ledger postings."""
     acts: Counter[tuple[str, str, str]] = Counter()
     balances = dict.fromkeys(ACCOUNTS, 0)
     projects: dict[str, Counter[str]] = {}

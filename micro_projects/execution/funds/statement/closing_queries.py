@@ -57,9 +57,10 @@ def moved_until(cycle_id: int, until: datetime | None) -> tuple[list[Moved], lis
 
 @built_once
 def _moved(cycle_id: int, until: datetime | None, *, whole: bool) -> Select[*tuple[Any, ...]]:
-    """Build the query summing a cycle's postings by subject, type and accounts.
+    """Build the query summing a cycle's ledger postings.
 
-    The first column marks postings after `until`; it is always false if `whole` is true.
+    Rows are (whether after `until`, subject kind, subject code, transaction kind, source account, destination
+    account, sum). The first column is always false if `whole` is true.
     """
     debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
     later = literal(False) if whole else Posting.at > until

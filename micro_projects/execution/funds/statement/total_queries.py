@@ -16,7 +16,7 @@ from micro_projects.kernel.money import ZERO, Money
 
 
 def load_totals(cycle_ids: Sequence[int]) -> dict[int, Totals]:
-    """Return the totals of each cycle, in one query."""
+    """Return each cycle's money totals by source and use, keyed by cycle id, in one query."""
     moved: dict[int, list[Moved]] = {cycle_id: [] for cycle_id in cycle_ids}
     for cycle_id, act, gives, receives, amount in db.session.execute(*_select_sums(cycle_ids)):
         moved[cycle_id].append(Moved("", act, gives, receives, amount.fen))

@@ -34,17 +34,17 @@ class Totals:
 
     @property
     def public(self) -> Money:
-        """Everything except contributions."""
+        """The cycle's public money: the opening grant, top-ups and the carry-over from earlier years."""
         return self.opening + self.top_ups + self.brought
 
     @property
     def total(self) -> Money:
-        """The sum of all sources."""
+        """The cycle's total income: public money plus contributions."""
         return self.public + self.contributed
 
 
 def compute_totals(statement: Statement) -> Totals:
-    """Group a statement's postings into the headline sums."""
+    """Group a cycle's financial statement into its headline totals by source of money and by use."""
     income: Counter[str] = Counter()
     for act, _source, fen in statement.came_in():
         income[act] += fen

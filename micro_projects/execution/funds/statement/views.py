@@ -32,7 +32,9 @@ from micro_projects.web.pdf.documents import Document
 
 
 def _read(place: str, year: int) -> dict[str, Any]:
-    """Return the statement's template context: as published for a closed year, otherwise as of now."""
+    """Return the template context of a cycle's financial statement: as published for a closed year, otherwise as of
+    now.
+    """
     community, cycle = places.place(place), cycles.cycle(place, year)
     closed = next((one for one in queries.closings(cycle.id) if one.closing.kind == "year"), None)
     before, after = queries.moved_until(cycle.id, closed.closing.ends_at if closed else None)

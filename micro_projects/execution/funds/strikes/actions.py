@@ -101,7 +101,11 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
 
 
 def _post(by: Actor, made: Strike, typed: Typed, now: datetime) -> None:
-    """Write a reversal's postings in reverse order, so money passed to the treasury is back in the pool first."""
+    """Write the opposite ledger postings that reverse the income entry `typed`, and publish them.
+
+    They are written last to first, so money passed to the treasury is back in the cycle's funds before it is taken
+    out.
+    """
     names = people.names([made.proposed_by, by.id])
     acts = [(act, list(parts)) for act, parts in groupby(typed.parts, lambda part: part.posting.act)]
     for act, parts in reversed(acts):
@@ -119,7 +123,9 @@ def _post(by: Actor, made: Strike, typed: Typed, now: datetime) -> None:
 
 
 def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) -> None:
-    """Reject a proposed reversal, or withdraw it as its proposer; the original entry remains valid."""
+    """Reject a proposed reversal of a wrongly recorded income entry, or withdraw it as its proposer; the entry
+    remains valid.
+    """
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
     typed = queries.one(cycle.id, number)
     made = require_found(typed.open, rules.NOT_OPEN)

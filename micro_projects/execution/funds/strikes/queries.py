@@ -62,22 +62,22 @@ class Typed(NamedTuple):
 
     @property
     def first(self) -> Part:
-        """The first posting, whose number identifies the entry."""
+        """The income entry's first ledger posting, whose number identifies the entry."""
         return self.parts[0]
 
     @property
     def amount(self) -> Money:
-        """The amount received."""
+        """The amount that the ledger income entry recorded as received."""
         return Money.sum(part.posting.amount for part in self.parts if part.posting.act != "return")
 
     @property
     def open(self) -> Strike | None:
-        """The reversal awaiting confirmation, or None."""
+        """The proposed reversal of this ledger income entry that awaits confirmation, or None."""
         return next((one for one in self.strikes if one.decided_at is None), None)
 
     @property
     def is_struck(self) -> bool:
-        """Whether the entry has been reversed."""
+        """Whether this ledger income entry has been reversed as wrongly recorded."""
         return any(one.confirmed for one in self.strikes)
 
 
@@ -96,14 +96,20 @@ def of_cycle(cycle_id: int) -> Sequence[Typed]:
 
 
 def _follows(part: Part, typed: Typed) -> bool:
-    """Return whether a posting continues the repaid-advance entry `typed`."""
+    """Return whether the ledger posting `part` belongs to the income entry `typed`: the next posting of the same
+    repayment of an advance.
+    """
     first, before, this = typed.first.posting, typed.parts[-1].posting, part.posting
     next_ = before.act == "reclaim" and (this.number, this.at) == (before.number + 1, before.at)
     return next_ and (this.act == "reclaim" or (part.gives, this.amount) == ("pool", first.amount))
 
 
 def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for a cycle's manually recorded income and return postings, with their supporting documents."""
+    """Build the query for a cycle's manually recorded income postings and transfers to the treasury.
+
+    Rows are (posting, source account, destination account, whether matched to a bank line, subject, project title,
+    pledge number, document or bank reference).
+    """
     debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
     paper = func.coalesce(TopUp.document, PledgeMove.reference)
     acts = [*(act for act, _ in rules.TYPED), "return"]
@@ -129,7 +135,7 @@ def one(cycle_id: int, number: int) -> Typed:
 
 
 def may_confirm(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> bool:
-    """Return whether `by` may confirm the entry's pending reversal.
+    """Return whether `by` may confirm the pending reversal of the ledger income entry `typed`.
 
     They must not be its proposer or be recused; a top-up's reversal needs district staff.
     """
@@ -157,7 +163,7 @@ def _stands_aside(person_id: int, made: Strike, project: SubjectRow, now: dateti
 
 
 def to_ask(made: Strike, about: SubjectRow, now: datetime) -> set[int]:
-    """Return the ids of the people to ask to confirm a reversal.
+    """Return the ids of the people to ask to confirm the reversal of a ledger income entry.
 
     These are finance staff and officers, or district staff for a top-up or if none of the others is eligible.
     """
@@ -166,8 +172,8 @@ def to_ask(made: Strike, about: SubjectRow, now: datetime) -> set[int]:
 
 
 def _free(made: Strike, about: SubjectRow, roles: Sequence[str], now: datetime) -> Iterator[int]:
-    """Yield the role holders eligible to confirm a reversal: not its proposer, a recused person or an
-    administrator.
+    """Yield the ids of the people with these roles who may confirm a ledger entry's reversal: not its proposer, a
+    recused person or an administrator.
     """
     for one in {held.person_id for held in people.holders(about.path, now, roles)} - {made.proposed_by}:
         aside = about.kind == "project" and _stands_aside(one, made, about, now)
@@ -191,7 +197,9 @@ def is_asked(actor: Actor, strike_id: int, now: datetime) -> bool:
 
 
 def may_decline(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> bool:
-    """Return whether `by` may reject the entry's pending reversal: its proposer, or staff who are not recused."""
+    """Return whether `by` may reject the pending reversal of the ledger income entry `typed`: its proposer, or
+    staff who are not recused.
+    """
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
     return by.id == typed.open.proposed_by or not stands_aside(by.id, typed, now)
@@ -208,7 +216,8 @@ def is_near(booked_on: date, at: datetime) -> bool:
 
 
 def gainsaid(cycle: Cycle, entries: Sequence[Typed]) -> set[int]:
-    """Return the posting numbers of reversed or disputed entries whose money may have arrived after all.
+    """Return the posting numbers of those ledger income entries, reversed or proposed for reversal, whose money may
+    have arrived after all.
 
     These resemble a bank line that is not matched to any posting, however that line was explained.
     """

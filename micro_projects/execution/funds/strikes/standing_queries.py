@@ -34,7 +34,9 @@ def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
 
 
 def select_struck() -> Select[Money, datetime]:
-    """Select the amount and original time of each reversed entry; the joined `SubjectRow` is its cycle."""
+    """Select the amount and original time of each ledger income entry reversed as wrongly recorded; the joined
+    `SubjectRow` is its cycle.
+    """
     return (
         select(Strike.amount, Posting.at)
         .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
@@ -44,7 +46,9 @@ def select_struck() -> Select[Money, datetime]:
 
 
 def struck_sums(path: str) -> list[tuple[Money, datetime]]:
-    """Return (amount, original time) for each reversed entry at or below the area `path`."""
+    """Return (amount, original time) for each ledger income entry reversed as wrongly recorded, at or below the
+    area `path`.
+    """
     query = select_struck().where(SubjectRow.path.startswith(path, autoescape=True))
     return [(row[0], row[1]) for row in db.session.execute(query)]
 

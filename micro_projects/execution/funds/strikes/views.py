@@ -81,7 +81,10 @@ def _answer(
     do: Callable[[Cycle, datetime], Any],
     **words: Any,
 ) -> Any:
-    """Handle a reversal form, rejecting it if another reversal was proposed after the page was shown."""
+    """Show or process a form about reversing the ledger income entry `number`, after checking the permission `act`.
+
+    `do` runs on a valid POST, unless another reversal was proposed after the page was shown.
+    """
     cycle = cycles.cycle(place, year)
     require(may(get_actor(), act, cycle.place_id, cycle.path), NOT_ALLOWED)
     typed = queries.one(cycle.id, number)
@@ -89,7 +92,9 @@ def _answer(
     record_version(len(typed.strikes))
 
     def as_shown(now: datetime) -> None:
-        """Run the command, unless a reversal was proposed after the page was loaded."""
+        """Run the form's command on a ledger income entry, unless a reversal of the entry was proposed after the
+        page was loaded.
+        """
         require_unchanged(len(queries.one(cycle.id, number).strikes))
         do(cycle, now)
 
