@@ -313,7 +313,10 @@ def _fill_demo(app: Flask) -> None:
 
 
 def _instant(typed: str) -> datetime:
-    """Parse an ISO time with a zone. Raises `click.UsageError` if it is invalid."""
+    """Parse the ISO time given to a command-line option.
+
+    Raises `click.UsageError` if it is invalid, has no zone or is outside 1900-2299.
+    """
     try:
         at = datetime.fromisoformat(typed)
     except ValueError as wrong:
@@ -326,7 +329,8 @@ def _instant(typed: str) -> datetime:
 
 
 def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[..., Any]:
-    """Wrap a command callback to run in a request context and, if `signs`, sign new log entries afterwards.
+    """Wrap a click callback to run in an application and request context and, if `signs`, sign new public log
+    entries afterwards.
 
     A `Refused` prints one line and exits 1 (2 for status 422).
     """
@@ -334,6 +338,7 @@ def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[...
 
     @wraps(command)
     def run(*args: Any, **kwargs: Any) -> Any:
+        """Run the wrapped command in a request context, then sign the public log if requested; exit on `Refused`."""
         from micro_projects.disclosure.signing.signer import sign_after
         from micro_projects.kernel.refusal import Refused
         from micro_projects.web.errors import format_refusal
@@ -392,7 +397,9 @@ def attach() -> click.Group:
 
 
 def _wrapped(command: click.Command, signs: bool) -> click.Command:
-    """Return a copy of a command or group whose callbacks run inside the application."""
+    """Return a copy of a click command or group whose callbacks run inside the application and, if `signs`, sign
+    the public log afterwards.
+    """
     made = copy(command)
     if isinstance(made, click.Group):
         made.commands = {name: _wrapped(sub, signs) for name, sub in made.commands.items()}

@@ -60,7 +60,8 @@ class Answer:
 
 
 def answer(kind: str, data: bytes, asked: Asked) -> Answer:
-    """Parse `data` as an import file of `kind` (a key of `KINDS`).
+    """Parse `data` as an import file of `kind` ("roll", "bank", ...) without importing it; return its rows, notes
+    and errors.
 
     A rejected file is returned as a single error, at row 0 if no line is known.
     """
@@ -103,7 +104,7 @@ def _by_heading(found: Read, table: Table) -> list[dict[str, Any]]:
 
 
 def _roll(data: bytes, _: Asked) -> Answer:
-    """Parse a roll file, skipping minors."""
+    """Validate a resident roll file without importing it; return its rows (minors left out), notes and errors."""
     found = read(read_workbook(data), ROLL)
     grids = {row.cells.get("grid", ""): 1 for row in found.rows}
     lines, faults = roll_rules.read(found.rows, grids, datetime.now(ZONE).date())
@@ -124,7 +125,7 @@ _BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_
 
 
 def _accounts(data: bytes, _: Asked) -> Answer:
-    """Parse a staff file, accepting any area name."""
+    """Validate a staff file without importing it, accepting any area name; return its rows, notes and errors."""
     found = read(read_workbook(data), account_file.TABLE)
     places = {row.cells["place"]: 1 for row in found.rows}
     _lines, faults = account_file.read(found.rows, places, frozenset())
@@ -132,7 +133,7 @@ def _accounts(data: bytes, _: Asked) -> Answer:
 
 
 def _calendar(data: bytes, _: Asked) -> Answer:
-    """Parse a working-day table."""
+    """Validate a working-day calendar file without importing it; return its days, notes and errors."""
     found = read(read_workbook(data), calendar_file.CALENDAR)
     days, faults = calendar_file.read(found.rows)
     headings = [column.heading for column in calendar_file.CALENDAR.columns]
@@ -144,7 +145,7 @@ def _calendar(data: bytes, _: Asked) -> Answer:
 
 
 def _bank(data: bytes, asked: Asked) -> Answer:
-    """Parse a bank statement, checking it against the given balances and account."""
+    """Validate a bank statement against the balances and account in `asked`; return its lines, notes and errors."""
     found = statement_file.read(data, datetime.now(ZONE).date(), asked.opening, asked.closing)
     notes, faults = list(found.notes), list(found.faults)
     for one in found.statements:
@@ -157,7 +158,9 @@ def _bank(data: bytes, asked: Asked) -> Answer:
 
 
 def _line(line: Line) -> dict[str, Any]:
-    """Return a bank line keyed by template heading."""
+    """Return a bank statement line as a dict keyed by the Chinese column headings, with the amount split into debit
+    and credit.
+    """
     out = line.amount < Money(0)
     return {
         "交易日期": line.on,
@@ -172,7 +175,7 @@ def _line(line: Line) -> dict[str, Any]:
 
 
 def _ballots(data: bytes, _: Asked) -> Answer:
-    """Parse a paper ballot table, checking the format of serials and marks."""
+    """Validate a table of paper ballots (the format of serials and marks); return its rows, notes and errors."""
     found = ballot_table.table(data)
     rows, faults = [], list(found.faults)
     for row in found.rows:
@@ -201,7 +204,7 @@ def _map(data: bytes, _: Asked) -> Answer:
 
 
 def _prices(data: bytes, _: Asked) -> Answer:
-    """Parse a bill of quantities."""
+    """Validate a bill of quantities without importing it; return its priced rows, notes and errors."""
     found = price_rows.read_prices(read_workbook(data))
     rows = [
         {"名称": i.item, "单位": i.unit, "数量": quantity(i.quantity), "单价": i.unit_price, "合价": i.amount}

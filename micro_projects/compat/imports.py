@@ -40,7 +40,7 @@ def resolve_module(name: str) -> str:
 
 
 def _read_moved_names() -> dict[str, dict[str, tuple[str, str]]]:
-    """Parse `moved_names.txt` into the `MOVED_NAMES` mapping."""
+    """Parse `moved_names.txt` and return current module -> old name -> (new module, new name)."""
     moved: dict[str, dict[str, tuple[str, str]]] = {}
     for old, new in _read_table("moved_names.txt"):
         old_module, old_name = old.split(":")
@@ -98,6 +98,9 @@ def _forward_package(old: ModuleType, current: ModuleType) -> None:
     """
 
     def forward(name: str) -> Any:
+        """Return an attribute of the moved package; raise `AttributeError` for an old submodule, so that it gets
+        imported.
+        """
         if f"{old.__name__}.{name}" in MOVED_MODULES:
             raise AttributeError(name)  # `from old import name` then imports the submodule
         return getattr(current, name)
@@ -110,13 +113,16 @@ def _adapt_module(current: ModuleType, adapters: Mapping[str, Any]) -> ModuleTyp
 
     class AdaptedModule(ModuleType):
         def __getattr__(self, name: str) -> Any:
+            """Return the real module's attribute, wrapped to accept its old arguments if it has an adapter."""
             value = getattr(current, name)
             return adapters[name](value) if name in adapters else value
 
         def __setattr__(self, name: str, value: Any) -> None:
+            """Set the attribute on the real module, so that monkeypatching through the proxy works."""
             setattr(current, name, value)
 
         def __delattr__(self, name: str) -> None:
+            """Delete the attribute from the real module behind this proxy."""
             delattr(current, name)
 
     return AdaptedModule(current.__name__, current.__doc__)
@@ -128,7 +134,9 @@ class _MovedNames(MetaPathFinder):
     def find_spec(
         self, name: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Return a spec that uses `_AliasLoader` if the module has old names, else None."""
+        """Return an import spec whose loader also serves the module's former attribute names, or None if it has
+        none.
+        """
         spec = PathFinder.find_spec(name, path) if name in MOVED_NAMES else None
         if spec and spec.origin:
             spec.loader = _AliasLoader(name, spec.origin)
@@ -141,6 +149,9 @@ class _AliasLoader(SourceFileLoader):
         aliases = MOVED_NAMES[module.__name__]
 
         def find_old_name(name: str) -> Any:
+            """Module-level ``__getattr__``: return the replacement of a renamed or moved name with a
+            `DeprecationWarning`, or raise `AttributeError`.
+            """
             if name == "__all__":  # so that `import *` includes the old names
                 return [*(one for one in vars(module) if not one.startswith("_")), *aliases]
             if name not in aliases:
@@ -155,7 +166,7 @@ class _AliasLoader(SourceFileLoader):
 
 
 def install() -> None:
-    """Install both hooks, once per process."""
+    """Install the import hooks that keep old module paths and old names working, once per process."""
     if not any(isinstance(finder, _MovedModules) for finder in sys.meta_path):
         sys.meta_path.insert(0, _MovedNames())
         sys.meta_path.append(_MovedModules())

@@ -15,12 +15,14 @@ def renamed(**now_called: str) -> Callable[[F], F]:
     """
 
     def decorate(target: F) -> F:
+        """Wrap a function, or a class's ``__init__``, to accept its old keyword names."""
         if isinstance(target, type):
             target.__init__ = decorate(target.__init__)  # type: ignore[misc]
             return target
 
         @wraps(target)
         def call(*args: Any, **named: Any) -> Any:
+            """Call the wrapped function with old keyword names replaced by the current ones."""
             return target(*args, **{now_called.get(name, name): value for name, value in named.items()})
 
         call.renamed = now_called  # type: ignore[attr-defined]

@@ -11,11 +11,16 @@ F = TypeVar("F", bound=Function)
 
 
 def _both(is_older: Function, older: Function) -> Callable[[Function], Function]:
-    """Return a decorator that routes calls matching `is_older` through the adapter `older`."""
+    """Return a backward-compatibility decorator: calls for which `is_older(*args)` is true go through
+    `older(function, *args)`, others straight to the function.
+    """
 
     def reshape(today: Function) -> Function:
+        """Wrap the current function so that it also accepts its old arguments."""
+
         @wraps(today)
         def call(*args: Any, **named: Any) -> Any:
+            """Call the current function, through the adapter if the arguments have the old form."""
             return older(today, *args, **named) if is_older(*args, **named) else today(*args, **named)
 
         return call
@@ -31,7 +36,9 @@ def _to_one(today: Function, person_id: int, *args: Any, **named: Any) -> Any:
 def _discussion(
     today: Function, code: str, comment: Any, question: Any, said: Any = (), asked: Any = ()
 ) -> Any:
-    """Adapt the old `discussion_page` call, which had separate comment and question forms."""
+    """Call the current discussion page renderer `today` with old-style arguments, merging the separate comment and
+    question forms and their errors.
+    """
     from micro_projects.deliberation.discussion.comments.forms import SayingForm
 
     form = SayingForm(formdata=None, text=comment.text.data or question.text.data)
@@ -39,14 +46,18 @@ def _discussion(
 
 
 def _cast(today: Function, round_: Any, form: Any, way: Any, receipt: Any) -> Any:
-    """Adapt the old four-argument `cast` call to the current signature."""
+    """Call `today`, the current version of the ballot page function `cast`, with the four arguments of release
+    0.1.0.
+    """
     from micro_projects.web.context import now
 
     return today(round_, way, receipt, form.own_word(), now())
 
 
 def _packs(today: Function, lines: Any) -> Any:
-    """Adapt the old `packs` call, which took a flat list of rule lines."""
+    """Call `today`, the current version of the notice printing function `packs`, with the flat list of cycle rule
+    lines that release 0.1.0 passed.
+    """
     from types import SimpleNamespace
 
     from flask_babel import gettext as _
@@ -60,9 +71,11 @@ def accept_single_claim(pay: F) -> F:
     """
 
     def is_old(*args: Any, **named: Any) -> bool:
+        """Return whether the call has the four arguments of the old signature."""
         return len(args) + len(named) == 4
 
     def call(today: Function, stage: Any, work: Any, what: str, amount: Any) -> Any:
+        """Call the demo's current payment step with the old single claim wrapped in a list."""
         return today(stage, [(work, what, amount)])
 
     return cast(F, _both(is_old, call)(pay))
@@ -72,6 +85,7 @@ def accept_code_keyword(see_through: F) -> F:
     """Decorate `demo.proposing.see_through` to also accept its old ``code=`` keyword."""
 
     def call(today: Function, stage: Any, code: str, **named: Any) -> Any:
+        """Call the current demo function with the old ``code=`` keyword passed by position."""
         return today(stage, code, **named)
 
     return cast(F, _both(lambda *args, **named: "code" in named, call)(see_through))

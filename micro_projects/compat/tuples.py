@@ -17,6 +17,7 @@ def unpacks_until(last: str) -> Callable[[T], T]:
     """
 
     def decorate(whole: T) -> T:
+        """Return a subclass of the named tuple whose later fields are readable only by name."""
         return cast(T, _shortened(whole, last))
 
     return decorate
@@ -28,15 +29,18 @@ def _shortened(whole: Any, last: str) -> type:
     first, later = whole._fields[:length], whole._fields[length:]
 
     def cut(cls: Any, values: Any) -> Any:
+        """Create the shortened named tuple from all field values, storing the later ones outside the tuple."""
         made = tuple.__new__(cls, values[:length])
         made._later = values[length:]
         return made
 
     @wraps(whole.__new__)
     def new(cls: Any, *args: Any, **named: Any) -> Any:
+        """Construct the shortened named tuple from the arguments of the full one."""
         return cut(cls, whole(*args, **named))
 
     def replace(self: Any, /, **changed: Any) -> Any:
+        """Return a copy of the named tuple with fields changed, including those readable only by name."""
         return cut(type(self), whole._make(self + self._later)._replace(**changed))
 
     members = {
@@ -55,5 +59,5 @@ def _shortened(whole: Any, last: str) -> type:
 
 
 def _later(at: int) -> property:
-    """Return a property for the extra field at this index."""
+    """Return a property that reads the field at this index among those stored outside a shortened named tuple."""
     return property(lambda self: self._later[at])

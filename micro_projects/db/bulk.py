@@ -82,7 +82,7 @@ def grown(*models: Any) -> None:
 def insert_few(
     connection: Connection, table: Any, rows: Sequence[Mapping[str, Any]], key: tuple[str, ...] = ()
 ) -> None:
-    """Insert the rows of a group commit in order, replacing any existing row with the same `key` columns.
+    """Insert a small batch of rows in order, replacing any existing row with the same `key` columns.
 
     PostgreSQL receives them as one JSON value, so the statement is the same for any number of rows.
     """

@@ -26,6 +26,7 @@ def _one_at_a_time(find: Callable[P, M]) -> Callable[P, M]:
 
     @wraps(find)
     def locked(*args: P.args, **kwargs: P.kwargs) -> M:
+        """Call SQLAlchemy's column lookup while holding the lock."""
         with lock:
             return find(*args, **kwargs)
 

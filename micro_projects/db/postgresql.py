@@ -79,7 +79,9 @@ def begin(write: bool, *, direct: bool = False, one_moment: bool = False) -> str
 
 
 def _told(idle: int) -> str:
-    """Return the SQL for all per-transaction settings, with this idle timeout in seconds."""
+    """Return PostgreSQL's ``SET LOCAL`` statements for all per-transaction settings, with this idle timeout in
+    seconds.
+    """
     return _ALWAYS + _patience(idle)
 
 

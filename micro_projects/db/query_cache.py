@@ -48,6 +48,9 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
 
     @lru_cache(maxsize=KINDS_OF_PEOPLE)
     def statement(kind: _Kind | None, paths: int | None, *shown: Any) -> S:
+        """Build the cached statement for one variant (actor's roles, number of paths, keyword values), with bind
+        parameters for the other arguments.
+        """
         places: dict[str, Any] = {name: bindparam(name) for name in names}
         places.update(zip(seen, shown, strict=True))
         if kind:
@@ -58,6 +61,7 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
 
     @wraps(build)
     def given(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, object]]:
+        """Return the cached statement for these arguments and the values of its bind parameters."""
         values: dict[str, Any] = dict(zip(names, args, strict=False), **kwargs)
         if len(args) + len(kwargs) != len(names):
             expects.bind(*args, **kwargs)  # raises TypeError for a wrong call
@@ -87,6 +91,7 @@ def _anybody(roles: tuple[str, ...], rolls: int) -> Actor:
     """Return an `Actor` with these roles whose ids and paths are bind parameters."""
 
     def one(name: str) -> Any:
+        """Return the SQL bind parameter that stands for this field of the actor."""
         return bindparam(f"actor_{name}")
 
     return Actor(
@@ -98,7 +103,7 @@ def _anybody(roles: tuple[str, ...], rolls: int) -> Actor:
 
 
 def _of(actor: Actor) -> dict[str, Any]:
-    """Return the values for `_anybody`'s bind parameters from a real actor."""
+    """Return an actor's ids and area paths as values for the ``actor_*`` bind parameters of a cached query."""
     values: dict[str, Any] = {"actor_id": actor.person_id}
     for n, holding in enumerate(actor.holdings):
         values |= {f"actor_place_{n}": holding.place_id, f"actor_path_{n}": holding.path}

@@ -111,7 +111,9 @@ def _turn(database: str | None) -> Iterator[None]:
 
 
 def moved_mark(database: str | None) -> Path:
-    """Return the path of the move marker, which is locked during a move and non-empty after it."""
+    """Return the path of the file that marks a SQLite database's move to PostgreSQL: locked during the move,
+    non-empty after it.
+    """
     return Path(f"{database}.moved")
 
 
@@ -122,7 +124,10 @@ def has_moved(database: str | None) -> bool:
 
 
 def is_closed(database: str | None) -> bool:
-    """Return whether writes are blocked by a running or completed move. An interrupted move blocks nothing."""
+    """Return whether writes to this SQLite database are blocked by a running or completed move to PostgreSQL.
+
+    An interrupted move blocks nothing.
+    """
     try:
         with moved_mark(database).open("rb") as mark:
             if mark.read(1):
@@ -137,7 +142,7 @@ def is_closed(database: str | None) -> bool:
 
 @contextmanager
 def leaving(database: str) -> Iterator[None]:
-    """Block other writers while the database is moved, and permanently if the block succeeds."""
+    """Block other writers while the SQLite database is moved to PostgreSQL, and permanently if the block succeeds."""
     require(not is_closed(database), MOVING)
     mark = moved_mark(database)
     open_to_group(mark)

@@ -38,7 +38,9 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def _of(what: str, endpoint: str, communities: Iterable[Begun]) -> list[DeskItem]:
-    """Return a task for each of the first `rules.SHOWN` communities, plus one that counts the rest."""
+    """Return a setup task list item with the text `what` for each of the first five communities, plus one that
+    counts the rest.
+    """
     every = list(communities)
     shown = [
         DeskItem(what, endpoint, {"place": one.code}, None, {"place": one.name})

@@ -15,9 +15,10 @@ from micro_projects.web.formatting import ZONE
 
 
 def find_addable_years(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each missing year that the `holidays` package can supply.
+    """Yield a scheduler work item for each year whose holidays are missing from the calendar and available in the
+    `holidays` package.
 
-    It is backdated so that notices are extended before any is released.
+    It is backdated so that notice periods are extended before any ends.
     """
     missing = queries.holidays_missing(now)
     for year in missing if missing and queries.is_founded() else ():

@@ -143,9 +143,10 @@ class Plan:
         return [place for place in self.places if place.level == level]
 
     def begun(self, today: date, at_once: int = AT_ONCE) -> tuple[Plan, Plan]:
-        """Split the plan into (first transaction, remainder).
+        """Split the district setup plan into (first transaction, remainder).
 
-        Above `at_once` items, the first holds only the district and its administrator.
+        Above `at_once` items, the first holds only the district and its administrator; otherwise the remainder is
+        empty.
         """
         none: dict[str, Any] = {"places": (), "offices": (), "members": ()}
         first = next(iter(self.administrators(today)), None)

@@ -122,8 +122,8 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
     named: list[Remark] = []
 
     def is_new(one: Office | Member, role: str, place: Key) -> bool:
-        """Return whether the row is a new term for this person, role and area, adding a note if it conflicts with
-        an existing one.
+        """Return whether a setup workbook's row is a new term for this person, role and area, adding a note if it
+        conflicts with an existing one.
         """
         held = terms[known.get(one.who.same, 0), role, ids.get(place, 0)]
         if not held:

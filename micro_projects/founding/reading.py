@@ -183,7 +183,9 @@ class _Reader:
         return found
 
     def _says_term(self, row: Line) -> Line:
-        """Return the row that supplies the term: `row` if it has one, otherwise the default-term row."""
+        """Return the setup workbook row that supplies the term of office: `row` if it has one, otherwise the
+        pseudo-row with the default term.
+        """
         return row if _first(row) or row.cells.get("until") else self._beside
 
     def _term(self, row: Line) -> words.Term | None:
@@ -254,7 +256,7 @@ class _Reader:
         self.members.append(Member(who, place, number, kind, named, grid, "elected", *term, dated))
 
     def _is_written(self, term: words.Term) -> bool:
-        """Return whether some staff row explicitly gives this term."""
+        """Return whether some staff row of the setup workbook explicitly gives this term of office."""
         return any(o.dated and (o.from_on, o.until_on) == term for o in self.offices)
 
     def _grid(self, row: Line, community: Key, name: str) -> Key | None:
@@ -314,7 +316,7 @@ _ELSEWHERE = {"council_member": _SEAT, "supervisor": _LATER, "contractor": _LATE
 
 
 def _first(row: Line) -> str:
-    """Return the row's start-date cell, or else its combined term cell."""
+    """Return the start-date cell of a setup workbook row, or else its combined term-of-office cell."""
     return row.cells.get("from") or row.cells.get("term", "")
 
 

@@ -169,7 +169,8 @@ def _apart(book: Workbook) -> Iterator[tuple[str, Workbook]]:
 
 
 def _known(book: Workbook, told: Mapping[str, str]) -> tuple[str, Read] | str | list[str]:
-    """Identify a single-sheet workbook and return (table name, parsed rows).
+    """Identify which setup table (areas, staff or council members) a single-sheet workbook holds, and return (table
+    name, parsed rows).
 
     Returns only the name if the table has no rows, or the list of unrecognised headings if it is none of the
     tables.

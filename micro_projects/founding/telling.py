@@ -35,7 +35,7 @@ def remarks(many: Iterable[Remark]) -> list[str]:
 
 
 def faults(many: Sequence[Remark]) -> list[str]:
-    """Return the faults as translated text, merging multiple "no term" faults into one."""
+    """Return a setup workbook's errors as translated text, merging those for a missing term of office into one."""
     without = [one for one in many if one.why == NO_TERM]
     if len(without) < 2:
         return remarks(many)

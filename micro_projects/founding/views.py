@@ -231,9 +231,9 @@ def _choose(
 def _preview(
     plan: Plan, there: int, form: Found | Add, said: Mapping[str, str], extra: list[str] | None = None
 ) -> str:
-    """Render the confirmation page for a plan.
+    """Render the confirmation page for a district setup plan.
 
-    `there` counts existing roles and seats; `said` holds manual column mappings.
+    `there` counts roles and seats that already exist; `said` holds manual column mappings.
     """
     first = next(iter(plan.administrators(now().astimezone(ZONE).date())), None)
     return render_template(

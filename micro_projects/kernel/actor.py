@@ -40,6 +40,7 @@ class Actor:
     roles: frozenset[str] = field(init=False)
 
     def __post_init__(self) -> None:
+        """Derive the set of role names from `holdings`."""
         object.__setattr__(self, "roles", frozenset(h.role for h in self.holdings))
 
     @property
@@ -50,11 +51,15 @@ class Actor:
 
     @property
     def bound_by(self) -> tuple[Holding, ...]:
-        """Return all roles, including those in `resting`; use this when a role forbids something."""
+        """Return all of the actor's roles, including those suspended for lack of two-step verification; use this
+        when a role forbids something.
+        """
         return self.holdings + self.resting
 
     def is_bound_by(self, roles: frozenset[str]) -> bool:
-        """Return whether the actor has any of `roles` in any area, including those in `resting`."""
+        """Return whether the actor has any of `roles` in any area, including roles suspended for lack of two-step
+        verification.
+        """
         return any(h.role in roles for h in self.bound_by)
 
     def holds(self, roles: frozenset[str], path: str) -> bool:

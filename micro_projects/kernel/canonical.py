@@ -50,14 +50,17 @@ def load(data: bytes) -> Value:
 
 
 def dump_entry(value: Value) -> bytes:
-    """Encode a log entry like `dump`; also raises `NotCanonical` if it exceeds `ENTRY_BYTES`."""
+    """Encode a public log entry as canonical JSON. Raises `NotCanonical` if it cannot be, or exceeds 65,535 bytes."""
     data = dump(value)
     _fits(data)
     return data
 
 
 def load_entry(data: bytes) -> Value:
-    """Decode a log entry like `load`; raises `NotCanonical` before parsing if it exceeds `ENTRY_BYTES`."""
+    """Decode a public log entry.
+
+    Raises `NotCanonical` if it exceeds 65,535 bytes or is not byte for byte canonical JSON.
+    """
     _fits(data)
     return load(data)
 
@@ -74,7 +77,9 @@ def _fits(data: bytes) -> None:
 
 
 def _check(value: object, where: str, depth: int) -> None:
-    """Raise NotCanonical, saying where, unless `value` is within the profile."""
+    """Raise `NotCanonical`, naming the path `where`, unless `value` can be canonical JSON: no floats, huge
+    integers, non-NFC text, non-ASCII keys or deep nesting.
+    """
     if depth >= DEEPEST and isinstance(value, list | dict):
         raise NotCanonical(f"{where[:80]}…: nested deeper than {DEEPEST}")
     if isinstance(value, list):
@@ -96,11 +101,14 @@ def _check(value: object, where: str, depth: int) -> None:
 
 
 def _is_ascii(value: object) -> bool:
+    """Return whether the value is a string of ASCII characters only."""
     return isinstance(value, str) and value.isascii()
 
 
 def _check_plain(value: object, where: str) -> None:
-    """Raise `NotCanonical` unless a scalar is within the profile."""
+    """Raise `NotCanonical` unless a scalar is allowed in canonical JSON: an NFC string, an integer of at most 53
+    bits, a boolean or None.
+    """
     if isinstance(value, str):
         _check_string(value, where)
     elif isinstance(value, int):  # includes bool

@@ -61,8 +61,8 @@ class Steady:
         self._file, self._synchronised = file, synchronised
 
     def leapt(self, now: datetime) -> timedelta | None:
-        """Return the size of the jump since the last reading, or None if it is small, the clock is NTP-synchronised
-        or there is no reading.
+        """Return how far the system clock jumped since the last recorded reading, or None if the jump is small, the
+        clock is NTP-synchronised or there is no reading.
         """
         before = self._read()
         if before is None:
@@ -71,7 +71,9 @@ class Steady:
         return by if abs(by) > MOST and not self._synchronised() else None
 
     def note(self, now: datetime) -> None:
-        """Record the current readings as trusted: on a scheduler pass, or when an operator confirms the time."""
+        """Record the current wall and monotonic times as the trusted baseline for detecting clock jumps: on a
+        scheduler pass, or when an operator confirms the time.
+        """
         beside = self._file.with_name(f"{self._file.name}.{os.getpid()}")
         beside.write_text(" ".join(map(str, _noted(now))), encoding="utf-8")
         beside.replace(self._file)

@@ -41,6 +41,7 @@ class Kinds:
             raise LookupError(f"no package lists the disclosure {code} in its disclosures.KINDS") from None
 
     def __contains__(self, code: str) -> bool:
+        """Return whether a kind of public log entry is registered under this code."""
         return code in self._kinds
 
     def __iter__(self) -> Iterator[DisclosureKind]:
@@ -77,6 +78,7 @@ class Codes:
         return self._words.get(scoped, {}).get(code) or self._words.get(key, {}).get(code)
 
     def __contains__(self, key: str) -> bool:
+        """Return whether any display labels are registered for this key of a public log entry's facts."""
         return key in self._words
 
     def __iter__(self) -> Iterator[tuple[str, str, str]]:

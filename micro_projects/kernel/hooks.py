@@ -37,7 +37,10 @@ class Declaration(Generic[P, R]):
         self.functions: dict[str, tuple[Callable[P, R], ...]] = {}
 
     def register(self, kind: str, function: Callable[P, R]) -> None:
-        """Add a function. Repeating this changes nothing, since a process may create several applications."""
+        """Register a function with this hook or event for `kind`.
+
+        Repeating this changes nothing, since a process may create several applications.
+        """
         registered = self.functions.get(kind, ())
         if function not in registered:
             self.functions[kind] = (*registered, function)
@@ -67,7 +70,7 @@ class Hook(BaseHook[P, R]):
     """A function that one other package implements."""
 
     def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
-        """Call the implementation."""
+        """Call this hook's registered implementation. Raises `LookupError` if there is none."""
         return self.get_implementation(NO_KIND)(*args, **kwargs)
 
     def bind(self, function: Callable[P, R]) -> Binding:
@@ -83,7 +86,7 @@ class KindHook(BaseHook[P, R]):
     """A function with one implementation for each kind. Callers pass the kind before the declared arguments."""
 
     def __call__(self, kind: str, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        """Call the implementation for `kind`."""
+        """Call this hook's implementation for the subject kind `kind`. Raises `LookupError` if there is none."""
         return self.get_implementation(kind)(*args, **kwargs)
 
     def bind(self, kind: str, function: Callable[P, R]) -> Binding:

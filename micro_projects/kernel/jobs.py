@@ -56,7 +56,7 @@ class Job:
 def require_due(still: object) -> None:
     """Raise `Refused` unless `still` is true.
 
-    A job's `run` uses this to recheck its item, which may have changed since `due`.
+    A scheduled job uses this to recheck, inside its transaction, that its work item is still due.
     """
     require(still, WRONG_STATE)
 
@@ -66,6 +66,9 @@ meanwhile: ContextVar[Callable[[], None] | None] = ContextVar("meanwhile", defau
 
 
 def pause() -> None:
-    """Let the scheduler run other jobs during a long `ahead`; loaded rows are expired. Does nothing elsewhere."""
+    """Let the scheduler run other jobs during a job's long preparation step; loaded rows are expired.
+
+    Does nothing elsewhere.
+    """
     if (other := meanwhile.get()) is not None:
         other()

@@ -69,7 +69,12 @@ def order_of(seed: bytes, codes: Iterable[str]) -> tuple[str, ...]:
 
 
 def draw(codes: Iterable[str], log_root: bytes, number: str) -> Draw:
-    """Draw an order for all of `codes`. Raises the errors of `population_hash` and `seed_of`."""
+    """Put `codes` in a verifiable random order, seeded by their hash, the public log's root and a public `number`;
+    return the inputs, seed and order.
+
+    Raises `Refused` (422) if `number` is not digits, and `ValueError` for empty or duplicate codes or a malformed
+    root.
+    """
     listed = list(codes)
     population = population_hash(listed)
     seed = seed_of(population, log_root, number)

@@ -34,6 +34,7 @@ class Money:
     fen: int
 
     def __post_init__(self) -> None:
+        """Raise `TypeError` unless the amount is an integer number of fen."""
         if type(self.fen) is not int:
             raise TypeError(f"money is whole fen, not {type(self.fen).__name__}")
 
@@ -63,16 +64,19 @@ class Money:
         return cls(sum(a.fen for a in amounts))
 
     def __add__(self, other: Money) -> Money:
+        """Return the sum of two amounts of money."""
         if not isinstance(other, Money):
             return NotImplemented
         return Money(self.fen + other.fen)
 
     def __sub__(self, other: Money) -> Money:
+        """Return the difference of two amounts of money, which may be negative."""
         if not isinstance(other, Money):
             return NotImplemented
         return Money(self.fen - other.fen)
 
     def __neg__(self) -> Money:
+        """Return the amount of money with the opposite sign."""
         return Money(-self.fen)
 
     @overload
@@ -87,9 +91,11 @@ class Money:
         return Money(floor(self.fen * factor))
 
     def __bool__(self) -> bool:
+        """Return whether the amount of money is not zero."""
         return self.fen != 0
 
     def __str__(self) -> str:
+        """Format the amount of money in yuan: ``¥12,000.50``."""
         sign, fen = ("-", -self.fen) if self.fen < 0 else ("", self.fen)
         return f"{sign}¥{fen // 100:,}.{fen % 100:02d}"
 

@@ -47,5 +47,7 @@ def note_seen(shared: str, home: Path) -> None:
 
 
 def _mark(shared: str, home: Path) -> Path:
-    """Return the path of the marker file for this shared directory."""
+    """Return the path of the file in `home` whose presence records that this server has seen keys in the cluster's
+    shared directory.
+    """
     return home / f"shared_seen_{zlib.crc32(os.fsencode(Path(shared).absolute())):08x}"

@@ -20,6 +20,7 @@ def made_once(make: Callable[[], T]) -> Callable[[], T]:
 
     @wraps(make)
     def asked() -> T:
+        """Return the cached result, computing it under a lock on the first call."""
         if not made:
             with making:
                 if not made:

@@ -71,14 +71,18 @@ def words(text: str) -> list[str]:
 
 
 def _told(pairs: Iterable[_Pair]) -> Iterator[Change]:
-    """Convert (old, new) pairs to `Change` spans."""
+    """Convert a text diff's (old, new) span pairs to unchanged, deleted and inserted spans, merging neighbours and
+    dropping empty ones.
+    """
     for out, put in _stretches(pairs):
         shown: list[tuple[Kind, str]] = [("same", out)] if out == put else [("gone", out), ("new", put)]
         yield from (Change(kind, text) for kind, text in shown if text)
 
 
 def _stretches(pairs: Iterable[_Pair]) -> Iterator[_Pair]:
-    """Merge adjacent unchanged pairs, and adjacent changed pairs."""
+    """Yield a text diff's (old, new) span pairs, with adjacent unchanged pairs merged, and adjacent changed ones
+    too.
+    """
     for _, group in groupby((p for p in pairs if any(p)), key=lambda pair: pair[0] == pair[1]):
         stretch = list(group)
         yield "".join(a for a, _ in stretch), "".join(b for _, b in stretch)
@@ -159,7 +163,9 @@ def _kept(old: Sequence[str], new: Sequence[str], steps: int) -> list[tuple[int,
 
 
 def _back(trail: list[dict[int, int]], end: tuple[int, int]) -> list[tuple[int, int]]:
-    """Backtrack through the search `trail` and return the matching index pairs."""
+    """Backtrack through the `trail` of a Myers diff search from `end`, and return the (old index, new index) pairs
+    of the matching tokens in order.
+    """
     kept: list[tuple[int, int]] = []
     x, k = end
     for depth in range(len(trail), 0, -1):

@@ -208,8 +208,8 @@ def _whole(engine: Engine, token: str, name: str, new: bytes, old: bytes) -> byt
 
 
 def _mends(engine: Engine, token: str, new: bytes, old: bytes) -> bool:
-    """Return whether `new` should replace `old`: `old` fails the recorded hash, and `new` matches it or extends
-    `old`.
+    """Return whether the copy `new` of an uploaded file should replace `old`: `old` fails the hash in the database,
+    and `new` matches it or extends `old`.
     """
     with engine.connect() as connection:
         whole = connection.scalar(select(File.sha256).where(File.token == token))
@@ -222,7 +222,9 @@ def _restore_files(kept: Path, engine: Engine) -> None:
 
 
 def _go_on(app: Flask) -> Log | None:
-    """Start and return a successor log if the restored one is shorter than what was signed; else return None."""
+    """After a restore, start and return a successor public log if the restored one is shorter than what was already
+    signed; else return None.
+    """
     settings = app.extensions["settings"]
     if not settings.signer:
         return None  # the operator with the keys runs `log succeed --restored`

@@ -102,7 +102,9 @@ def differences(connection: Connection) -> list[Any]:
 
 
 def _changed(connection: Connection) -> list[Trigger]:
-    """Return the triggers whose stored SQL differs from the current definition (SQLite only)."""
+    """Return the triggers whose SQL in the database differs from the current definition; always empty on
+    PostgreSQL.
+    """
     if connection.dialect.name != "sqlite":
         return []
     rows = connection.exec_driver_sql("SELECT name, sql FROM sqlite_master WHERE type = 'trigger'")

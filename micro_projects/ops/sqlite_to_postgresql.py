@@ -114,7 +114,11 @@ def _target(url: str) -> Engine:
 
 
 def _copied(rows: Connection, into: Connection) -> list[Proved]:
-    """Copy and verify all tables, with triggers disabled because each row was validated when first written."""
+    """Copy all tables from SQLite (`rows`) to PostgreSQL (`into`) and return the table checksums, ledger totals and
+    log roots; raises `Refused` if they differ.
+
+    Triggers are disabled meanwhile, because each row was validated when first written.
+    """
     tables = [table for _, table in sorted(Base.metadata.tables.items())]
     keys = into.exec_driver_sql(_KEYS).all()
     _each(into, "ALTER TABLE {} DROP CONSTRAINT {}", [(table, name) for table, name, _ in keys])

@@ -41,7 +41,9 @@ def _bring_up() -> None:
 
 
 def upgrade() -> bool:
-    """Apply pending migrations and return whether `derive` still has to run."""
+    """Apply pending migrations and return whether the derived data (search indexes, missing drafts) still has to be
+    rebuilt.
+    """
     mark, older = _underived(), not schema.is_newest(db.engine)
     with suppress(OSError):  # a migration-only account may have no writable data directory
         mark.parent.mkdir(parents=True, exist_ok=True)
@@ -55,7 +57,9 @@ def upgrade() -> bool:
 
 
 def _underived() -> Path:
-    """Return the path of the marker file that exists from the start of an upgrade until `derive` finishes."""
+    """Return the path of the marker file that exists from the start of an upgrade until the derived data (such as
+    search indexes) is rebuilt.
+    """
     home: Path = current_app.extensions["settings"].home
     return home / "upgrade_begun"
 
@@ -73,12 +77,16 @@ def _is_renewed() -> bool:
 
 
 def _derived() -> Path:
-    """Return the path of the file that records the schema version for which `derive` last ran here."""
+    """Return the path of the file that records the schema version for which this server last rebuilt the derived
+    data, such as search indexes.
+    """
     return _underived().with_name("derived")
 
 
 def note_served() -> None:
-    """Create the `SERVED` marker file. An unwritable HOME is ignored."""
+    """Create the marker file that says real data was served from this data directory, so that the demo leaves its
+    keys alone. Write errors are ignored.
+    """
     with suppress(OSError):
         _underived().with_name(SERVED).touch()
 
@@ -119,6 +127,7 @@ def guard_pages(app: Flask) -> None:
     once, otherwise = cache(require_own_key), app.extensions["unready"]
 
     def unready() -> str:
+        """Return why the server is not ready, checking the personal data key first; "" if it is ready."""
         try:
             once()
         except WrongSetting:
@@ -129,6 +138,9 @@ def guard_pages(app: Flask) -> None:
 
     @app.before_request
     def under_own_key() -> None:
+        """Before each request except static files and health checks, show the wrong-key error page if the personal
+        data key does not fit.
+        """
         if request.endpoint not in ("static", "front.healthz", "front.readyz"):
             try:
                 once()

@@ -82,7 +82,10 @@ class Beat:
         self.app, self.work, self.stopped = app, work, False
 
     def __call__(self) -> None:
-        """Run `work` if the clock is trusted. Exceptions are logged, and the next call retries."""
+        """Run the scheduler's work once, unless the system clock has jumped.
+
+        Exceptions are logged, and the next call retries.
+        """
         steady: Steady | None = self.app.extensions.get("steady")
         by = measure_clock_jump(self.app)
         if by is not None and not self.stopped:
@@ -141,7 +144,7 @@ def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PAC
 
 
 def by_hand(app: Flask) -> int:
-    """Run one pass from the CLI and return the number of items done.
+    """Run one scheduler pass from the CLI and return the number of work items done.
 
     If uptime is in doubt, first probe the server and record any outage.
     """
@@ -167,7 +170,9 @@ class _Going:
     unasked: dict[str, Exception] = field(default_factory=dict)
 
     def show_life(self) -> bool:
-        """Call `alive` if `pace` seconds have passed, and return whether it was called."""
+        """During a long scheduler pass, end the read transaction and call the heartbeat callback if its interval
+        has passed; return whether it was called.
+        """
         if time.monotonic() - self.seen < self.pace:
             return False
         db.session.rollback()
@@ -176,7 +181,9 @@ class _Going:
         return True
 
     def pause(self, job: Job) -> None:
-        """Run a nested pass for the jobs other than `job`, if `pace` seconds have passed."""
+        """While the slow `job` is pausing, run a nested scheduler pass for the other jobs, if the heartbeat
+        interval has passed.
+        """
         if self.show_life() and not self.without and measure_clock_jump(self.app) is None:
             self.done += _tick(_Going(self.app, self.alive, self.pace, job.name, unasked=self.unasked))
             self.seen = time.monotonic()
@@ -254,8 +261,8 @@ def _must_wait(job: Job) -> bool:
 
 
 def due_of(job: Job, at: datetime, read: Read | None = None) -> list[Due]:
-    """Return a job's due items, skipping the query if none were due and neither its `turns_on` value nor the hour
-    changed.
+    """Return a scheduled job's due work items, skipping the query if none were due last time and neither the value
+    it watches (`turns_on`) nor the hour changed.
     """
     if job.turns_on is None:
         return list(job.due(at))
@@ -271,7 +278,9 @@ def due_of(job: Job, at: datetime, read: Read | None = None) -> list[Due]:
 
 
 def awake() -> list[Job]:
-    """Return the jobs that may have due items, ruling out the others with one query over their `among` conditions."""
+    """Return the scheduled jobs that may have work due, ruling out the others with one query over their SQL
+    preconditions.
+    """
     told, question, names = _among(db.engine.dialect.name)
     at = now()
     there = db.session.execute(question, {name: waiting.value(name, at) for name in names}).one()
@@ -281,7 +290,8 @@ def awake() -> list[Job]:
 
 @cache
 def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
-    """Compile the jobs' `among` conditions into one query; return the jobs, the query and its parameter names.
+    """Compile the scheduled jobs' SQL preconditions (`among`) into one query; return the jobs, the query and its
+    parameter names.
 
     Constants are inlined so that SQLite uses its partial indexes, which is ten times faster.
     """
@@ -294,14 +304,14 @@ def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
 
 
 def _there(job: Job) -> Exists:
-    """Return a job's `among` condition as an EXISTS expression."""
+    """Return the SQL precondition for a scheduled job having work due (`among`) as an EXISTS expression."""
     condition = job.among() if callable(job.among) else job.among
     return condition if isinstance(condition, Exists) else exists().where(condition)
 
 
 def _turn(there: Exists) -> tuple[bool, bool, int]:
-    """Return a condition's sort key: those with subqueries first, and among them those on cycles, then the
-    shortest.
+    """Return the sort key of a scheduled job's SQL precondition: those with subqueries first, and among them those
+    on cycles, then the shortest.
 
     SQLite reopens a subquery's tables for each row, which is slower the more cursors are already open.
     """
@@ -311,7 +321,9 @@ def _turn(there: Exists) -> tuple[bool, bool, int]:
 
 
 def _do(job: Job, due: Due) -> bool:
-    """Run one item through `piece`, `ahead` and `run`; return whether it was completed. Errors are logged."""
+    """Run one due item of a scheduled job: its incremental steps, its slow preparation, then its write transaction.
+    Return False if it was refused, failed (logged) or was already done.
+    """
     going = _going.get()
     try:
         while _one_piece(job, due):
@@ -338,12 +350,14 @@ def _do(job: Job, due: Due) -> bool:
 
 
 def _is_done(job: Job, due: Due) -> bool:
-    """Return whether the item already has a completion record."""
+    """Return whether the scheduled job's work item already has a completion record."""
     return db.session.get(DueWork, (job.name, due.key)) is not None
 
 
 def _one_piece(job: Job, due: Due) -> bool:
-    """Run the job's `piece` once in its own transaction, and return whether it did any work."""
+    """Run one incremental step (`piece`) of a large scheduled job in its own transaction; return whether it did any
+    work.
+    """
     if job.piece is None:
         return False
     with begin_write() as at:

@@ -76,6 +76,9 @@ def serve(app: Flask) -> int:
     told = False
 
     def stop(*_: object) -> None:
+        """Signal handler: send SIGTERM to the child processes, and set the alarm that kills them if they do not
+        exit in time.
+        """
         nonlocal told
         told = True
         _signal(children, signal.SIGTERM)
@@ -232,12 +235,18 @@ def _clockwork(app: Flask) -> None:
     watch = Watch(app, app.extensions["settings"].port)
 
     def alive(keep_turn: Callable[[], object]) -> None:
+        """Heartbeat during a long scheduler pass: probe uptime, render due notice sheets, touch the readiness
+        marker and keep the cluster lock.
+        """
         watch.look()
         make_due(app)
         mark.touch()
         keep_turn()
 
     def work() -> None:
+        """Run one scheduler pass: probe uptime and, unless another server holds the lock, run due jobs and render
+        due notice sheets; then touch the readiness marker.
+        """
         watch.look()
         with app.app_context(), long_turn_if_free(db.engine, CLOCK) as keep_turn:
             if keep_turn:

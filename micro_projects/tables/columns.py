@@ -104,6 +104,7 @@ class Table:
 
     @cached_property
     def by_key(self) -> dict[str, Column]:
+        """Return the import table's columns by key."""
         return {column.key: column for column in self.columns}
 
     @property

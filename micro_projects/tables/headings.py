@@ -196,7 +196,9 @@ def _on(sheet: Sheet, names: Mapping[str, tuple[str, int]], required: set[str]) 
 
 
 def _one(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Headings:
-    """Read row `at` as a single-row heading."""
+    """Match the cells of sheet row `at`, as a single heading row, to the known column `names`; return the headings
+    found.
+    """
     written = {
         place: cell for place, cell in enumerate(sheet.rows[at]) if isinstance(cell, str) and cell.strip()
     }

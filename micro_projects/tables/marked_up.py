@@ -87,7 +87,9 @@ class _Tables(HTMLParser):
         rows.append([])
 
     def _begin_cell(self, said: dict[str, str | None]) -> None:
-        """Start a cell with these attributes, skipping spanned columns and recording any merge."""
+        """Start an HTML table cell with the attributes `said`, skipping columns spanned from above and recording
+        any merge.
+        """
         rows, merged, spanned = self._open[-1]
         row, top = rows[-1], len(rows) - 1
         at = min(_number(said.get("ss:index"), 0), WIDEST)

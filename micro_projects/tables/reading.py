@@ -145,7 +145,9 @@ class _Reader:
         self.opened: dict[int, Value] = {}
 
     def _padding(self) -> int:
-        """Return the common length of the data rows if they all have the same (some exporters pad them), else 0."""
+        """Return the length of the sheet's data rows if there are several and all are equally long (some exporters
+        pad them), else 0.
+        """
         lengths = {len(row) for row in self.at.sheet.rows[self.at.below :] if any(row)}
         return lengths.pop() if len(lengths) == 1 and len(self.at.sheet.rows) > self.at.below + 1 else 0
 
@@ -198,7 +200,8 @@ class _Reader:
     def _is_beside_the_point(
         self, number: int, row: Sequence[Value], filled: Sequence[int], slip: bool
     ) -> bool:
-        """Return whether an invalid row is a total, signature, remark or merged title.
+        """Return whether a spreadsheet row that failed to parse is a total, signature, remark or merged title, and
+        so can be skipped.
 
         `slip` means only one cell was invalid.
         """

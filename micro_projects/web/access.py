@@ -116,8 +116,13 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
     """
 
     def guard(view: View) -> View:
+        """Wrap the view with the permission check, and record which permission it needs."""
+
         @wraps(view)
         def guarded(*args: Any, **kwargs: Any) -> Any:
+            """Try the fast path, if any; otherwise redirect anonymous users to sign in, raise `Refused` (403)
+            without the permission, or call the view.
+            """
             if first and (answer := first(*args, **kwargs)) is not None:
                 return answer
             allowed = TABLE[act]

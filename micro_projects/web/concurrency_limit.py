@@ -46,7 +46,9 @@ def acquire_slot() -> Iterator[None]:
 
 
 def _take() -> None:
-    """Acquire a slot, or raise `Refused` (503) after `PATIENCE` seconds."""
+    """Acquire one of the process's few slots for slow work (PDFs, exports), or raise `Refused` (503) after a
+    second.
+    """
     require(_seats.acquire(timeout=PATIENCE), BUSY)
 
 
@@ -62,12 +64,16 @@ class Seated:
         self._own = Context()  # isolates the generator's context variables from whoever iterates or closes it
 
     def sit(self) -> None:
-        """Acquire a slot before streaming starts. Raises `Refused` (503) if none is free."""
+        """Acquire a concurrency slot for slow work before the response starts streaming.
+
+        Raises `Refused` (503) if none is free.
+        """
         _take()
         self._seated = True
 
     def sit_for(self, answer: Response) -> None:
-        """Acquire a slot if `answer` is a 200 to a GET.
+        """Acquire a concurrency slot for streaming `answer` if it is a 200 to a GET; raises `Refused` (503) if none
+        is free.
 
         Any other status has its body emptied, since a 412 would stream it.
         """
@@ -77,9 +83,11 @@ class Seated:
             self.sit()
 
     def __iter__(self) -> Iterator[bytes]:
+        """Return this streamed response body as its own iterator."""
         return self
 
     def __next__(self) -> bytes:
+        """Return the next chunk of the streamed response, releasing the concurrency slot at the end or on an error."""
         try:
             return self._own.run(next, self._pieces)
         except BaseException:
@@ -87,11 +95,12 @@ class Seated:
             raise
 
     def close(self) -> None:
-        """Close the generator and release the slot; safe to call repeatedly."""
+        """Close the response body's generator and release its concurrency slot; safe to call repeatedly."""
         self._own.run(self._pieces.close)
         if self._seated:
             self._seated = False
             _seats.release()
 
     def __del__(self) -> None:
+        """Release the concurrency slot if the streamed response was never closed."""
         self.close()

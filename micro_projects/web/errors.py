@@ -163,6 +163,9 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(Refused)
     def refused(error: Refused) -> Any:
+        """Render a `Refused` as an error response (with Retry-After for a 503), or treat it as a duplicate if the
+        same form already succeeded.
+        """
         if error.refusal.status < 500 and ACTED not in request.environ and was_done(now()):
             return sent_before(error)
         said = answer(error.refusal, error.facts)
@@ -170,28 +173,37 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(SentBefore)
     def sent_before(error: Exception) -> Any:
+        """Handle a duplicate form submission: redirect to where the first one led, or say that it was already
+        processed.
+        """
         request.environ[ACTED] = True
         where = where_it_led()
         return redirect(where, 303) if where else answer(DONE_BEFORE)
 
     @app.errorhandler(CSRFError)
     def expired(error: CSRFError) -> Any:
+        """Render the expired-form error for a failed CSRF check, noting whether the typed text may be shown again."""
         g.own_expired = pressed_here() and not was_left()
         return answer(EXPIRED_FORM)
 
     @app.errorhandler(HTTPException)
     def http(error: HTTPException) -> Any:
+        """Render an HTTP error as the application's error page or problem JSON; redirects pass through."""
         if error.code is not None and 300 <= error.code < 400:
             return error
         return answer(_BY_STATUS.get(error.code or 500, BAD_REQUEST if (error.code or 500) < 500 else BROKEN))
 
     @app.errorhandler(InvalidTag)
     def other_key(error: InvalidTag) -> Any:
+        """Log a decryption failure and render the error that says the personal data key is wrong."""
         app.logger.exception("keys/people-1.key does not open this; see micro-projects doctor")
         return answer(_what_became(error, OTHER_KEY))
 
     @app.errorhandler(Exception)
     def broken(error: Exception) -> Any:
+        """Log an unexpected exception and render a 500, or a 503 if the database or disk is unavailable; in tests,
+        re-raise all but database errors.
+        """
         from sqlalchemy.exc import DBAPIError
 
         app.logger.exception("unexpected", extra={"path": request.path})

@@ -103,7 +103,9 @@ def _again(page: Callable[[], Any], status: int, why: list[str], said: list[str]
 
 
 def _complete(response: Response, why: Sequence[str] = (), said: Sequence[str] = ()) -> None:
-    """Insert at `_UNSAID` the errors and submitted long texts that the page does not already show."""
+    """Insert into an HTML response the error lines `said` (unless it already shows one of `why`) and any submitted
+    long texts it lacks, so that nothing typed is lost.
+    """
     if response.mimetype != "text/html" or response.is_streamed:
         return
     before, place, after = response.get_data(as_text=True).rpartition(_UNSAID)
@@ -151,6 +153,9 @@ def init(app: Flask) -> None:
 
     @app.after_request
     def give_back(response: Response) -> Response:
+        """Add the submitted long texts to an error page, first replacing a sign-in redirect with such a page if it
+        would lose them.
+        """
         if "signed_out" in g and _would_be_lost():
             response = make_response(answer(SIGNED_OUT))
         if response.status_code >= 400 and (g.get("csrf_valid") or g.get("own_expired")):

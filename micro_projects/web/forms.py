@@ -53,6 +53,9 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
             return _messages(language())
 
         def bind_field(self, form: Any, unbound_field: Any, options: dict[str, Any]) -> Any:
+            """Bind a form field, adding its text-cleaning filter and remembering long text fields for redisplay
+            after an error.
+            """
             filters = unbound_field.kwargs.get("filters", [])
             cleaner = next((f for kind, f in _CLEANERS if issubclass(unbound_field.field_class, kind)), None)
             if cleaner:
@@ -172,6 +175,7 @@ class _Required(DataRequired):  # type: ignore[misc]  # the library has no types
     """`DataRequired` that reports unparsable input and zero as such, rather than as missing."""
 
     def __call__(self, form: Any, field: Any) -> None:
+        """Validate that the field is filled in, reporting unparsable input and zero as such rather than as missing."""
         if field.process_errors and any(isinstance(raw, str) and raw.strip() for raw in field.raw_data):
             raise StopValidation
         if isinstance(field.data, int | Decimal | Money) and field.data is not False and not field.data:
@@ -209,6 +213,7 @@ def between(field: Field, first: datetime, last: datetime) -> None:
     since, until = (at.astimezone(formatting.ZONE).date() for at in (first, last))
 
     def check(_form: Any, typed: Field) -> None:
+        """Raise `ValidationError` if the field's date is outside the allowed range."""
         if typed.data and not since <= typed.data <= until:
             days = {
                 "first": formatting.day(since, weekday=False),
@@ -255,6 +260,7 @@ class FileOrRows:
         self.message = message
 
     def __call__(self, form: Any, field: Any) -> None:
+        """Fail validation if there is no uploaded file, no pasted rows and no token of an earlier upload."""
         if not field.data and not form.pasted.data and not form.data.get("token"):
             raise StopValidation(self.message)
 

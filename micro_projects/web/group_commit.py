@@ -46,13 +46,18 @@ class Waiting:
     _crowded: bool = False
 
     def join(self, wish: _Wish) -> bool:
-        """Queue a request and return whether it is first, which makes its thread the batch leader."""
+        """Queue a write for the next group commit; return whether it is first, which makes its thread the one that
+        commits the batch.
+        """
         with self._counting:
             self.wishes.append(wish)
             return len(self.wishes) == 1
 
     def take(self) -> list[_Wish]:
-        """Remove and return all queued requests. After a batch of several, first wait until no more are arriving."""
+        """Remove and return all writes queued for a group commit.
+
+        After a batch of several, first wait until no more are arriving.
+        """
         there = 0
         while self._crowded and there < len(self.wishes):
             there = len(self.wishes)

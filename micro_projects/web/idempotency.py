@@ -82,14 +82,16 @@ def was_done(now: datetime) -> bool:
 
 
 def forget_submissions() -> None:
-    """Reset this session's `WORDS` duplicate detection, so that a removed record can be added again with the same
-    data.
+    """Reset this session's detection of forms resubmitted with identical data, so that a removed record can be
+    added again.
     """
     session[_ANEW] = secrets.token_urlsafe(6)
 
 
 def _is_known(what: str, now: datetime) -> bool:
-    """Return whether this submission is a duplicate in mode `what`, storing its digest in ``g.sent``."""
+    """Return whether this form was already processed: from the same rendered page (`what` is `PAGE`), or recently
+    with the same data (`WORDS`). Stores its digest in ``g.sent``.
+    """
     digest = _digest(what)
     g.sent = digest.hex()
     before = db.session.connection().execute(*_when(digest)).scalar()
@@ -108,7 +110,7 @@ def _when(sent: bytes) -> Select[datetime]:
 
 @built_once
 def _forget(sent: bytes, before: datetime) -> Delete:
-    """Build a DELETE for this digest and for some of those recorded earlier than `before`."""
+    """Build a DELETE for the form submission digest `sent`, and for some of those recorded earlier than `before`."""
     old = select(_SENT.c.digest).where(_SENT.c.at < before).order_by(_SENT.c.at).limit(FORGOTTEN).subquery()
     return delete(_SENT).where(
         _SENT.c.digest.in_(select(old).union_all(select(type_coerce(sent, LargeBinary))))
@@ -116,7 +118,9 @@ def _forget(sent: bytes, before: datetime) -> Delete:
 
 
 def _digest(what: str) -> bytes:
-    """Hash the request's path, form data and files with its page token or session, by mode `what`."""
+    """Return the hash that identifies duplicate form submissions: of the path, data and files, with the page token
+    if `what` is `PAGE`, else the session.
+    """
     if what == PAGE and re.fullmatch("[0-9a-f]{64}", request.form.get(FIRST, "")):
         return bytes.fromhex(request.form[FIRST])
     ours = {"csrf_token", ONCE}
@@ -149,12 +153,18 @@ def init(app: Flask) -> None:
 
     @app.template_global("page_number")
     def page_number() -> str:
+        """Return the random token of the page being rendered, which its forms submit so that duplicates can be
+        detected.
+        """
         if "page_number" not in g:
             g.page_number = last_leaving() + secrets.token_urlsafe(9)
         return str(g.page_number)
 
     @app.after_request
     def led(response: Response) -> Response:
+        """Remember in the session where a submitted form redirected, so that a duplicate submission can go there
+        too.
+        """
         if "sent" in g and response.status_code == 303 and session.get(_LED, ("",))[0] != g.sent:
             session[_LED] = [g.sent, response.location]
         return response

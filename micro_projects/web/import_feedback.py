@@ -131,6 +131,9 @@ class Reads:
         self.kind = kind
 
     def __call__(self, form: Any, field: Any) -> None:
+        """Validate a non-empty form field by parsing it like an imported table cell, and replace its data with the
+        result.
+        """
         if not field.data:
             return
         heading = str(field.label.text)

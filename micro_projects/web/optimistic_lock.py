@@ -28,7 +28,9 @@ def record_version(what: int | str) -> None:
 
 
 def is_unchanged(what: int | str) -> bool:
-    """Return whether the submitted hash matches the version `what`; true if the request has no hash."""
+    """Return whether the submitted form was rendered from the record version `what` (optimistic locking); true if
+    it carries no version hash.
+    """
     return request.form.get(SHOWN, hash_version(what)) == hash_version(what)
 
 
@@ -53,7 +55,8 @@ def init(app: Flask) -> None:
 
     @app.template_global("page_shown")
     def page_shown(action: str = "") -> str:
-        """Return the version hash for a form posting to `action`.
+        """Return the optimistic-locking version hash to embed in a form posting to `action`; "" if the page
+        recorded no version.
 
         A form redisplayed for an unrelated error keeps the hash it submitted.
         """

@@ -113,7 +113,9 @@ _collected: ContextVar[list[WouldPublish] | None] = ContextVar("would_publish", 
 
 
 def note(one: WouldPublish) -> None:
-    """Collect a disclosure for the preview; does nothing outside `publish`."""
+    """Collect a public log entry that the current action would write, for the confirmation preview; does nothing if
+    no preview is being collected.
+    """
     collected = _collected.get()
     if collected is not None:
         collected.append(one)
@@ -209,11 +211,13 @@ def init(app: Flask) -> None:
 
     @app.errorhandler(Unseen)
     def unseen(error: Unseen) -> Any:
+        """Render the preview of what an action would publish, with a form to confirm it."""
         page = web_hooks.render_disclosure_preview(error.would, error.changed, _fields(error))
         return page, 200
 
     @app.errorhandler(GoBack)
     def back(error: GoBack) -> Any:
+        """Redirect from the publication preview back to the page of the original form."""
         return redirect(same_site(request.form.get(FROM), "/"), 303)
 
 

@@ -34,5 +34,6 @@ def _remove_nul() -> None:
 
 
 def _strip_nul(sent: MultiDict[str, str]) -> ImmutableMultiDict[str, str]:
+    """Return a copy of the request values with NUL characters removed from names and values."""
     pairs = sent.items(multi=True)
     return ImmutableMultiDict([(name.replace("\0", ""), value.replace("\0", "")) for name, value in pairs])

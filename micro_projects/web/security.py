@@ -40,6 +40,7 @@ def init(app: Flask, base_url: str) -> None:
 
     @app.before_request
     def check_host() -> None:
+        """Reject a request (400) whose Host header is neither the configured site nor localhost."""
         if host_of(request.host) not in {base.hostname, "127.0.0.1", "localhost"}:
             raise BadRequest
 
@@ -54,6 +55,7 @@ def init(app: Flask, base_url: str) -> None:
 
     @app.after_request
     def headers(response: Response) -> Response:
+        """Add the security and Cache-Control headers that the response does not already set."""
         ours = {"Content-Security-Policy": _POLICY.format(nonce=nonce()), **always}
         if request.endpoint != "static":
             ours["Cache-Control"] = "no-store" if request.method != "GET" else "private, no-cache"

@@ -20,9 +20,11 @@ class _Outlet(io.RawIOBase):
         self._pending: list[bytes] = []
 
     def writable(self) -> bool:
+        """Return True: this buffer accepts writes."""
         return True
 
     def write(self, data: object) -> int:
+        """Buffer bytes of the ZIP being streamed, and return their count."""
         written = bytes(data)  # type: ignore[call-overload]  # any buffer
         self._pending.append(written)
         return len(written)

@@ -117,7 +117,7 @@ def tell_next(announcement: Announcement, now: datetime) -> None:
 
 
 def _left_out(announcement: Announcement, entries: Sequence[int]) -> Iterable[int]:
-    """Return those of the roll `entries` that the announcement skips."""
+    """Return those of the roll entry ids that must not get this announcement, such as people who already voted."""
     if not announcement.but:
         return ()
     return delivery_hooks.find_excluded_recipients(announcement.but, announcement.subject_id, entries)
@@ -182,8 +182,10 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
 def _wanted(
     letters: Iterable[Letter], least: int, followed: Mapping[int, str], read: Mapping[int, Mapping[str, Any]]
 ) -> list[canonical.Value]:
-    """Return message lines for unread notifications of weight `least` or more, keeping the latest of each
-    duplicate.
+    """Return the lines to send by SMS, e-mail or WeCom: unread notifications of priority `least` or more, keeping
+    the latest of each duplicate.
+
+    `followed` maps subject ids to URLs, and `read` notification ids to their displayed message.
     """
     last: dict[tuple[str, str], Letter] = {}
     for one in letters:
@@ -240,7 +242,7 @@ def send_phone_code(person_id: int, phone: str, code: str, until: datetime, now:
 def _dispatch(
     key: str, channel: str, lines: list[canonical.Value], until: datetime | None, now: datetime
 ) -> dict[str, object]:
-    """Return the column values of a new queued `Dispatch`, without its recipient."""
+    """Return the column values of a new outgoing message in the delivery queue, without its recipient."""
     return {
         "key": key,
         "channel": channel,

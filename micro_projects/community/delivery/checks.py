@@ -10,7 +10,9 @@ from micro_projects.kernel.check_result import Finding
 
 
 def robots() -> Iterator[Finding]:
-    """Yield a finding for each WECOM_ROBOTS code that is not a community; none before initial setup."""
+    """Yield a doctor finding for each code in the WECOM_ROBOTS setting (WeCom group webhooks) that is no
+    community's code; none before initial setup.
+    """
     known = {place.code for place in places.communities()}
     for code in sorted(queries.robots().keys() - known) if known else ():
         yield Finding("settings", f"MICRO_PROJECTS_WECOM_ROBOTS names {code}, which is no community's code")

@@ -13,8 +13,8 @@ PRINT = N_("%(place)s：%(number)s 位居民收不到通知，请打印通知条
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Return a task for each of the worker's communities with slips to print, due at the earliest announcement's
-    expiry.
+    """Return a task list item for each of the worker's communities with paper notice slips to print, due when the
+    earliest announcement expires.
     """
     paths = [h.path for h in actor.holdings if h.role == "worker"]
     found: dict[str, DeskItem] = {}

@@ -27,18 +27,22 @@ def open_announcements(now: datetime) -> Iterator[Due]:
 
 
 def tell(due: Due, now: datetime) -> None:
-    """Deliver the next batch of the announcement named by `due`."""
+    """Scheduled job: deliver the announcement named by `due` to the next batch of residents on the roll."""
     actions.tell_next(db.session.get_one(Announcement, int(due.key.partition(":")[0])), now)
 
 
 def letters(now: datetime) -> Iterator[Due]:
-    """Yield a due item for each batch of `rules.SENT_ON` notifications that are ready to be forwarded."""
+    """Yield one scheduler work item for each batch of notifications that are due to be forwarded by SMS, e-mail or
+    WeCom.
+    """
     for person, letter, at in queries.letters_due(now, AT_ONCE)[:: rules.SENT_ON]:
         yield Due(f"{person}:{letter}", at or now)
 
 
 def send_on(due: Due, now: datetime) -> None:
-    """Queue the notifications of the person named by `due`, and of those who have waited longest."""
+    """Scheduled job: queue outgoing messages for the notifications of the person named by `due`, and of those who
+    have waited longest.
+    """
     others = {person for person, _, _ in queries.letters_due(now, rules.SENT_ON)}
     actions.send_on(int(due.key.partition(":")[0]), now, others)
 

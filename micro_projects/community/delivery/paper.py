@@ -31,7 +31,9 @@ from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 
 def next_doors(announcement: Announcement) -> list[OnPaper]:
-    """Return the residents for the next print batch: up to `rules.SLIPS` complete households."""
+    """Return the next residents to get a printed slip of the announcement: complete households, up to one PDF's
+    worth.
+    """
     told: list[OnPaper] = []
     for number, (_door, people) in enumerate(
         groupby(paper_queries.waiting(announcement), lambda one: one.door)

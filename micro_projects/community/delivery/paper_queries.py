@@ -35,8 +35,8 @@ class OnPaper(NamedTuple):
 
 
 def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
-    """Return the conditions for a roll entry that needs a slip: no active account, no working address and no slip
-    yet.
+    """Return the SQL conditions for a roll entry that needs an announcement on paper: no active account, no working
+    address on `channels` and no slip printed yet.
 
     Having voted is deliberately not checked, as whoever hands out slips would learn it. For a reminder, which skips
     voters, failure of the subject's first message is therefore used instead.
@@ -123,7 +123,9 @@ def open_below(paths: Sequence[str], now: datetime) -> list[Open]:
 def _open_below(
     below: Sequence[str], now: datetime, *, channels: tuple[str, ...]
 ) -> Select[Announcement, Place, int]:
-    """Build the query for `open_below`."""
+    """Select (announcement, community, residents still needing a printed slip) for the unexpired, fully delivered
+    announcements in or below these area paths.
+    """
     return (
         select(Announcement, Place, func.count(RollEntry.id))
         .join(Place, Place.id == Announcement.place_id)
@@ -156,5 +158,5 @@ def batches(place_id: int, now: datetime) -> list[Batch]:
 
 
 def names(told: Sequence[OnPaper]) -> Mapping[int, str]:
-    """Return the real names, by person id, of residents without a household; the others' slips show the household."""
+    """Return the real names, by person id, to print on the notice slips of residents without a household."""
     return people.secrets([one.person_id for one in told if not one.household], "name")

@@ -87,7 +87,7 @@ def _page(where: Place, extra: Sequence[str] = ()) -> str:
 
 
 def _mine(code: str) -> Place:
-    """Return the area with this code. Raises `Refused` (403) unless the user may print its slips."""
+    """Return the area with this code. Raises `Refused` (403) unless the user may print notice slips there."""
     place = places.place(code)
     require(may(get_actor(), "delivery.print", place.id, place.path), NOT_ALLOWED)
     return place

@@ -65,6 +65,9 @@ def choices(person_ids: Sequence[int]) -> dict[int, Chosen]:
 
 @built_once
 def _select_choices(person_ids: Sequence[int]) -> Select[DeliveryChoice, bool]:
+    """Select these people's notification preferences, each with whether an address is stored for the chosen
+    channel.
+    """
     kept = exists().where(
         PersonSecret.person_id == DeliveryChoice.person_id,
         PersonSecret.kind == case(ADDRESSES, value=DeliveryChoice.channel),
@@ -97,6 +100,9 @@ def replaced(letter_ids: Collection[int]) -> set[int]:
 
 @built_once
 def _select_replaced(letter_ids: Sequence[int]) -> Select[int, str, str]:
+    """Select (id, later facts, own facts) for each of these notifications and every later one to the same person
+    with the same URL.
+    """
     later = get_alias(Letter, "later")
     return (
         select(Letter.id, later.facts, Letter.facts)
@@ -138,6 +144,9 @@ def next_entries(announcement: Announcement, limit: int) -> Sequence[OnRoll]:
 
 @built_once
 def _select_next_entries(place_id: int, after: int, *, limit: int) -> Select[int, int, bool]:
+    """Select (roll entry id, person id, has an active account) for a community's next `limit` residents after entry
+    id `after`.
+    """
     account = select(Account.person_id).where(
         Account.person_id == RollEntry.person_id, Account.closed_at.is_(None), Account.password_hash != ""
     )
@@ -194,7 +203,9 @@ class Code(NamedTuple):
 
 
 def codes(messages: Sequence[Dispatch]) -> dict[int, Code]:
-    """Return the decrypted codes by message id, omitting those since used or cancelled."""
+    """Return the decrypted one-time codes that outgoing messages carry, by message id, omitting codes since used or
+    cancelled.
+    """
     sealed = {one.id: one for one in messages if one.sealed is not None}
     if not sealed:
         return {}

@@ -76,14 +76,16 @@ def awake(at: datetime, zone: tzinfo) -> datetime:
 
 
 def may_leave(key: str, written: datetime, at: datetime, zone: tzinfo) -> datetime:
-    """Return the earliest time from `at` to send a message; a recent one that the recipient awaits ignores quiet
-    hours.
+    """Return the earliest time from `at` to send a message queued at `written`.
+
+    Quiet hours apply unless it is recent and `key` marks it as awaited by the recipient.
     """
     return at if key.startswith(ASKED) and at - written < WAITED else awake(at, zone)
 
 
 def ran_out(facts: Mapping[str, Any], written: datetime, at: datetime) -> bool:
-    """Return whether the latest time in a message's stored facts passed while it was queued.
+    """Return whether a queued message is stale: the latest deadline or meeting time in its `facts` fell between
+    `written` and `at`.
 
     Always false with the fact `late_too`, which marks a request that still applies after its deadline.
     """

@@ -89,7 +89,10 @@ class _Taken(NamedTuple):
 
 
 def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
-    """Claim the due messages and compose them, expiring stale ones and deferring those in quiet hours."""
+    """Count an attempt for each due outgoing message and return those to send now, composed and addressed.
+
+    Stale ones are expired, and those in quiet hours deferred.
+    """
     addresses, codes = queries.addresses(due), queries.codes(due)
     taken, lines = [], _still_to_say(due, at)
     for one in due:

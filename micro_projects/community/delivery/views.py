@@ -42,6 +42,7 @@ def choose() -> Any:
     form.least.choices = [SelectChoice(weight, _(words)) for weight, words in WEIGHTS.items()]
 
     def page(refused: Refused | None) -> str:
+        """Render the notification preferences page, with the error if the form was refused."""
         return render_template(
             "community/delivery/choose.html",
             form=form,

@@ -79,6 +79,7 @@ def destroy(row: File) -> None:
     row.alt, row.sealed_alt, token = rules.DESTROYED_ALT, "", row.token
 
     def remove() -> None:
+        """Delete the destroyed file's content from the storage, ignoring storage errors."""
         with suppress(OSError):
             storage.discard(token)
 

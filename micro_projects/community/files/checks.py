@@ -21,8 +21,8 @@ def stored() -> Iterator[Finding]:
 
 
 def _not_destroyed(tokens: set[str]) -> set[str]:
-    """Return the tokens not deliberately destroyed, using a fresh snapshot since a destruction may commit during
-    the check.
+    """Return those of the file tokens whose files were not deliberately destroyed, using a fresh snapshot since a
+    destruction may commit during the check.
     """
     if not tokens:
         return tokens
@@ -33,9 +33,10 @@ def _not_destroyed(tokens: set[str]) -> set[str]:
 
 
 def whole() -> Iterator[Finding]:
-    """Yield a finding for each stored file with a wrong hash or a missing photo size.
+    """Yield a doctor finding for each stored file that is unreadable, has a wrong hash or lacks a photo size.
 
-    This reads every file, so only ``doctor --files`` runs it. Findings of `stored` are not repeated.
+    This reads every file, so only ``doctor --files`` runs it. Files that are missing entirely are reported by
+    `stored`.
     """
     store, named = storage.store(), queries.named()
     db.session.rollback()  # do not hold a transaction while reading every file

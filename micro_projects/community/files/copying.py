@@ -24,9 +24,11 @@ class Copied(NamedTuple):
 def copy(
     source: Store, target: Store, choose: Callable[[str, str, bytes, bytes], bytes] | None = None
 ) -> Copied:
-    """Copy the files missing from `target` and verify all of them. Raises `Refused` at the first mismatch.
+    """Copy the uploaded files missing from `target`, verify all of them and return the totals. Raises `Refused` at
+    the first mismatch.
 
-    For a part in both stores, `choose(token, name, source_bytes, target_bytes)` returns the content to store.
+    For a part (a photo size or a document) in both stores, `choose(token, name, source_bytes, target_bytes)`
+    returns the content to store.
     """
     files = parts = size = 0
     for token in sorted(source.tokens()):
@@ -63,4 +65,5 @@ def check_named(named: list[Named], there: Store) -> None:
 
 
 def _hash(body: bytes) -> bytes:
+    """Return the SHA-256 digest of `body`."""
     return hashlib.sha256(body).digest()

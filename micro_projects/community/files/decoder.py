@@ -63,13 +63,18 @@ def confine_process(cpu_seconds: int, memory_bytes: int) -> None:
 
 
 def _lower_limit(limit: int, value: int) -> None:
+    """Lower a resource limit of this process (soft and hard) to `value`, never raising it."""
     _, current = resource.getrlimit(limit)
     lowest = value if current == resource.RLIM_INFINITY else min(value, current)
     resource.setrlimit(limit, (lowest, lowest))
 
 
 def _apply_landlock() -> None:
-    """A Landlock ruleset without rules denies what needs no descriptor: deleting files, tracing other processes."""
+    """Deny this process file, TCP and signal access with an empty Linux Landlock ruleset; do nothing if the kernel
+    lacks Landlock.
+
+    This also covers what needs no descriptor: deleting files and tracing other processes.
+    """
     libc, long = ctypes.CDLL(None, use_errno=True), ctypes.c_long
     version = libc.syscall(long(_LANDLOCK_CREATE_RULESET), None, long(0), long(1))
     if version < 1:  # before Linux 5.13, or switched off
@@ -121,6 +126,7 @@ def _read_exif(image: Image.Image) -> dict[str, Any]:
 
 
 def _to_degrees(parts: Any) -> float:
+    """Convert EXIF GPS (degrees, minutes, seconds) to decimal degrees."""
     degrees, minutes, seconds = parts
     return float(degrees) + float(minutes) / 60 + float(seconds) / 3600
 
@@ -137,6 +143,7 @@ def _turn_upright(image: Image.Image) -> None:
 
 
 def _flatten_on_white(image: Image.Image) -> Image.Image:
+    """Return the image as RGB, with transparent areas made white."""
     if image.mode == "I;16":  # 16-bit greyscale from scanners would be clipped to white
         image = image.point(lambda shade: shade / 256).convert("L")
     if image.mode in ("RGBA", "LA", "PA") or "transparency" in image.info:
@@ -148,6 +155,7 @@ def _flatten_on_white(image: Image.Image) -> Image.Image:
 
 
 def _encode_jpeg(picture: Image.Image, width: int) -> bytes:
+    """Return the picture scaled to `width` as a JPEG without metadata."""
     size = width, max(1, round(picture.height * width / picture.width))
     scaled = picture if size == picture.size else picture.resize(size, Image.Resampling.LANCZOS)
     bare = Image.frombytes("RGB", scaled.size, scaled.tobytes())  # pixels only: no EXIF, profile or comment
@@ -157,7 +165,9 @@ def _encode_jpeg(picture: Image.Image, width: int) -> bytes:
 
 
 def _run_job(job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
-    """Load the plugins, enter the sandbox and decode the image from stdin."""
+    """Load the image plugins, enter the sandbox and decode the image from stdin; return the JSON header (size and
+    EXIF, or error) and the JPEG files.
+    """
     warnings.simplefilter("ignore")
     load_plugins(job["format"])
     confine_process(job["cpu_seconds"], job["memory_bytes"])
@@ -174,7 +184,9 @@ def _run_job(job: dict[str, Any]) -> tuple[dict[str, Any], list[bytes]]:
 
 
 def main() -> None:
-    """Run the job given as JSON in the first argument."""
+    """Run the sandboxed image decoder: the job is JSON in the first argument, the image is on stdin, and a JSON
+    line and the JPEG files go to stdout.
+    """
     try:
         answer, files = _run_job(json.loads(sys.argv[1]))
     except Exception as error:

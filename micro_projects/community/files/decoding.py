@@ -76,7 +76,10 @@ def read_exif(body: bytes) -> Mapping[str, Any]:
 
 
 def _ask_decoder(body: bytes, widths: Sequence[int]) -> tuple[dict[str, Any], bytes]:
-    """Run the decoder and return its JSON header and remaining output. Raises `Refused` on any failure."""
+    """Run the sandboxed image decoder and return its JSON header and the concatenated JPEG files, one per width.
+
+    Raises `Refused` on any failure.
+    """
     image_format = rules.detect_image_format(body)
     require(image_format, rules.NOT_A_PHOTO)
     job = {

@@ -30,6 +30,9 @@ def parse_tags(tags: Mapping[str, Any]) -> Told:
 
 
 def _parse_time(tags: Mapping[str, Any]) -> datetime | None:
+    """Return a photo's capture time from its EXIF values, assuming the local zone if none is given; None if
+    invalid.
+    """
     written, offset = (str(tags.get(name, "")).strip("\0 ") for name in ("taken", "offset"))
     with suppress(ValueError):
         return datetime.strptime(written + offset, "%Y:%m:%d %H:%M:%S%z")

@@ -43,7 +43,10 @@ def _listed(due: Due) -> list[str]:
 
 
 def _left(now: datetime) -> list[str]:
-    """Return the orphaned files to delete; only destroyed ones during the grace period after a restore."""
+    """Return the names of the day-old stored files to delete: those without a database row or destroyed.
+
+    Shortly after a restore, only the destroyed ones.
+    """
     left = queries.left_over(_before())
     if left and journal.was_done("log.succeed", now - SPARED):
         return sorted(queries.destroyed().intersection(left))
@@ -51,7 +54,7 @@ def _left(now: datetime) -> list[str]:
 
 
 def sweep(due: Due, now: datetime, listed: Sequence[str] | None = None) -> None:
-    """Delete the orphaned files after commit.
+    """Scheduled job: after commit, delete the stored files that have no database row or were destroyed.
 
     `listed` is the result of a scan made before the write lock was taken.
     """
@@ -71,7 +74,10 @@ def _discard(left: Sequence[str]) -> None:
 
 
 def _before() -> float:
-    """Return the cutoff timestamp for orphans. It uses the system time, as file times do, not a demo clock."""
+    """Return the Unix time one day ago, before which a stored file without a database row may be deleted.
+
+    It uses the system time, as file times do, not a demo clock.
+    """
     return time.time() - OLD
 
 

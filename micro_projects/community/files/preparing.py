@@ -44,7 +44,9 @@ class Prepared:
 
     @classmethod
     def again(cls, known: Mapping[str, Any]) -> Prepared:
-        """Rebuild an upload from the output of `known`, marked as `came_back`."""
+        """Rebuild a stored upload from the details that a resubmitted form carried, marking it as left by an
+        earlier submission.
+        """
         return cls(**{**known, "sha256": bytes.fromhex(known["sha256"]), "came_back": True})
 
 
@@ -58,7 +60,9 @@ def prepare(stream: IO[bytes]) -> Prepared:
 
 
 def prepare_with_exif(stream: IO[bytes]) -> tuple[Prepared, exif.Told]:
-    """Validate and store an upload like `prepare`, and also return a photo's capture time and position."""
+    """Validate and store an uploaded photo or PDF; return the stored upload and the photo's capture time and
+    position. Raises `Refused` if it is unacceptable.
+    """
     body = stream.read(rules.MOST_BYTES + 1)
     require(body, rules.EMPTY)
     require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
@@ -155,7 +159,9 @@ def _only(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refusal) -> None:
 def _stored(
     media: str, bodies: dict[str, bytes], main: bytes, width: int | None = None, height: int | None = None
 ) -> Prepared:
-    """Store the parts under a new token; `main` is the part whose size and hash are recorded."""
+    """Store an upload's files (photo sizes or the document, by name) under a new token and return its details; size
+    and hash are those of `main`.
+    """
     token = storage.new_token()
     storage.write(token, bodies)
     return Prepared(token, media, len(main), hashlib.sha256(main).digest(), width, height)

@@ -37,6 +37,7 @@ def is_named(token: str) -> bool:
 
 @built_once
 def _select_is_named(token: str) -> Select[int]:
+    """Select the id of the file row with this storage token."""
     return select(File.id).where(File.token == token)
 
 
@@ -128,7 +129,9 @@ def within_page(row: File) -> str:
 
 
 def part_name(row: File, width: int | None = None) -> str:
-    """Return the storage part name: the width (default the largest) for a photo, else ``document``."""
+    """Return the name under which an upload's content is stored: the width (default the largest) for a photo, else
+    ``document``.
+    """
     return str(width or rules.WIDTHS[-1]) if row.is_photo else "document"
 
 
@@ -141,7 +144,10 @@ class Named(NamedTuple):
 
 
 def named() -> list[Named]:
-    """Return every file that is not destroyed. Reads only columns that old schemas have, for pre-upgrade backups."""
+    """Return the token, stored part name and recorded hash of every upload that is not destroyed.
+
+    Reads only columns that old schemas have, for pre-upgrade backups.
+    """
     query = select(File).options(load_only(File.token, File.media, File.sha256))
     rows = db.session.scalars(query.where(_EXPECTED))
     return [Named(row.token, part_name(row), row.sha256) for row in rows]

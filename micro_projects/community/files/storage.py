@@ -34,22 +34,28 @@ def folder(token: str) -> Path:
 
 
 def part(token: str, name: str) -> Path:
-    """Return the path of one part of a file in local storage."""
+    """Return the local storage path of one part (a photo size or ``document``) of an uploaded file."""
     return folder(token) / name
 
 
 def write(token: str, bodies: Mapping[str, bytes]) -> None:
-    """Store a file's parts durably, by name. Call this before committing its row."""
+    """Store an upload's parts (photo sizes or ``document``, by name) durably. Call this before committing its row."""
     store().write(token, bodies)
 
 
 def read(token: str, name: str) -> bytes:
-    """Return the content of one part of a file. Raises `FileNotFoundError` if it is missing."""
+    """Return the content of one part (a photo size or ``document``) of an upload.
+
+    Raises `FileNotFoundError` if it is missing.
+    """
     return store().read(token, name)
 
 
 def sendable(token: str, name: str) -> Path | BytesIO:
-    """Return one part of a file as a path or stream for `send_file`. Raises `FileNotFoundError` if it is missing."""
+    """Return one part (a photo size or ``document``) of an upload as a path or stream for `send_file`.
+
+    Raises `FileNotFoundError` if it is missing.
+    """
     return store().sendable(token, name)
 
 
@@ -69,5 +75,5 @@ def old(before: float) -> Iterator[str]:
 
 
 def discard_old(name: str) -> None:
-    """Delete a storage entry by the name that `old` returned."""
+    """Delete a stored or half-written upload by its storage entry name, as listed by `old`."""
     store().discard_old(name)

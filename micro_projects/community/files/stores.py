@@ -26,7 +26,7 @@ TOKEN = re.compile(r"[A-Za-z0-9_-]{24}")
 
 
 def checked(token: str) -> str:
-    """Return `token` if it is well formed, else raise `ValueError`."""
+    """Return a stored file's `token` if it is well formed (24 URL-safe characters), else raise `ValueError`."""
     if not TOKEN.fullmatch(token):
         raise ValueError("not a token")
     return token
@@ -36,10 +36,16 @@ class Store(Protocol):
     """The interface of a storage backend. An unavailable backend raises `OSError`."""
 
     def write(self, token: str, bodies: Mapping[str, bytes]) -> None:
-        """Store a file's parts durably, by name. Call this before committing its row."""
+        """Store an upload's parts (photo sizes or ``document``, by name) durably.
+
+        Call this before committing its row.
+        """
 
     def read(self, token: str, name: str) -> bytes:
-        """Return the content of one part of a file. Raises `FileNotFoundError` if it is missing."""
+        """Return the content of one part (a photo size or ``document``) of an upload.
+
+        Raises `FileNotFoundError` if it is missing.
+        """
 
     def sendable(self, token: str, name: str) -> Path | BytesIO:
         """Return one part of a file as a path or stream for `send_file`.
@@ -48,7 +54,7 @@ class Store(Protocol):
         """
 
     def parts(self, token: str) -> list[str]:
-        """Return the names of a file's parts; empty if the file does not exist."""
+        """Return the names of an upload's stored parts (photo sizes or ``document``); empty if it does not exist."""
 
     def discard(self, token: str) -> None:
         """Delete all parts of a file."""
@@ -60,7 +66,7 @@ class Store(Protocol):
         """Iterate over the stored and half-written files last modified before the Unix time `before`."""
 
     def discard_old(self, name: str) -> None:
-        """Delete an entry by the name that `old` returned."""
+        """Delete a stored or half-written upload by its storage entry name, as listed by `old`."""
 
     def fault(self) -> str:
         """Return a one-line reason why the storage is unusable, or "" if it works."""
@@ -97,7 +103,10 @@ class Folder:
             _sync(kept)
 
     def read(self, token: str, name: str) -> bytes:
-        """Return the content of one part of a file. Raises `FileNotFoundError` if it is missing."""
+        """Return the content of one part (a photo size or ``document``) of an upload.
+
+        Raises `FileNotFoundError` if it is missing.
+        """
         return (self.place(token) / name).read_bytes()
 
     def sendable(self, token: str, name: str) -> Path:
@@ -108,7 +117,9 @@ class Folder:
         return path
 
     def parts(self, token: str) -> list[str]:
-        """Return the sorted names of a file's parts; empty if the file does not exist."""
+        """Return the sorted names of an upload's stored parts (photo sizes or ``document``); empty if it does not
+        exist.
+        """
         place = self.place(token)
         return sorted(part.name for part in place.iterdir()) if place.is_dir() else []
 
@@ -127,7 +138,7 @@ class Folder:
                 yield place.name
 
     def discard_old(self, name: str) -> None:
-        """Delete a directory by the name that `old` returned."""
+        """Delete the directory of a stored or half-written upload by its name, as listed by `old`."""
         place = self.place(name.removeprefix("."))
         shutil.rmtree(place.with_name(name), ignore_errors=True)
 
@@ -181,7 +192,7 @@ class Bucket:
         return BytesIO(self.read(token, name))
 
     def parts(self, token: str) -> list[str]:
-        """Return the sorted names of a file's parts; empty if the file does not exist."""
+        """Return the sorted names of an upload's objects (photo sizes or ``document``); empty if it does not exist."""
         return sorted(one.object_name.rpartition("/")[2] for one in self._listed(self._key(token)))
 
     def discard(self, token: str) -> None:
@@ -200,7 +211,7 @@ class Bucket:
         return (token for token, at in self._touched().items() if at < before)
 
     def discard_old(self, name: str) -> None:
-        """Delete a file by the token that `old` returned."""
+        """Delete all objects of an upload by its token, as listed by `old`."""
         self.discard(name)
 
     def fault(self) -> str:

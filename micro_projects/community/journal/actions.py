@@ -131,7 +131,11 @@ def move_all(
     on_behalf_of: int | None = None,
     **facts: Any,
 ) -> None:
-    """Apply a transition like `apply_transition` to rows of one table that share a state, with one UPDATE."""
+    """Apply the state transition `act` to rows of one table that share a state, with one compare-and-swap UPDATE
+    and an audit entry each.
+
+    Raises `Refused` (409) if the state has no such transition or changed concurrently.
+    """
     if not rows:
         return
     with db.session.no_autoflush:  # do not flush the caller's changes before the transition is validated

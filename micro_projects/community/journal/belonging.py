@@ -69,7 +69,7 @@ def _leads(row: Any) -> Belongs:
 
 @cache
 def _subjects() -> frozenset[str]:
-    """Return the kinds that have a subject row."""
+    """Return the record kinds (proposal, project, ...) whose models extend the shared subject table."""
     return frozenset(kind.KIND for kind in IsSubject.__subclasses__())
 
 
@@ -87,5 +87,7 @@ def _subject_tables() -> frozenset[str]:
 
 @cache
 def _tables() -> dict[str, Any]:
-    """Return the model class by kind, which is the table name except for payments."""
+    """Return the model class for each record kind used in the audit trail; the kind is the table name except for
+    payments.
+    """
     return _by_table() | {"payment": _by_table()["payment_request"]}

@@ -60,7 +60,9 @@ def _life(machine: Machine, key: int, state: str, moves: list[Move]) -> Iterator
 
 
 def _moves() -> dict[tuple[str, int], list[Move]]:
-    """Return all audited transitions in order, by (kind, id)."""
+    """Return all audited state transitions as (action, source, target, person id), in order, by the record's (kind,
+    id).
+    """
     found: dict[tuple[str, int], list[Move]] = defaultdict(list)
     kinds = {machine.kind for machine in MACHINES.values()}
     query = select(

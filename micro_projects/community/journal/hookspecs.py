@@ -15,4 +15,7 @@ def find_interested_people(subject_id: int, /) -> set[int]:
 
 @KindHook
 def find_interested_people_in_bulk(subject_ids: Sequence[int], /) -> dict[int, set[int]]:
-    """Optional: `find_interested_people` for many subjects in one SQL statement."""
+    """Return the ids of people with a conflict of interest in each subject, by subject id, in one SQL statement.
+
+    Optional to implement.
+    """

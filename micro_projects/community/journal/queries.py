@@ -19,15 +19,19 @@ LATELY = timedelta(hours=2)
 
 
 def newest_act(now: datetime) -> int | None:
-    """Return the id of the latest audit entry; a `Job.turns_on` function for work that any action can make due."""
+    """Return the id of the latest audit entry, or None.
+
+    The scheduler watches it to recheck jobs that any action can make due.
+    """
     return db.session.scalar(_NEWEST)
 
 
 @cache
 def moved_lately(model: type[HasState]) -> Callable[[datetime], object]:
-    """Return a `Job.turns_on` function that reads the model's recent transitions.
+    """Return a function of `now` that gives the (id, state, time) of the model's rows that changed state in the
+    last two hours; the scheduler rechecks a job when that changes.
 
-    Its `state_since` needs an index.
+    The model's `state_since` needs an index.
     """
     return lambda now: {tuple(row) for row in db.session.execute(*_moved(now - LATELY, now, model=model))}
 

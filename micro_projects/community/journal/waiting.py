@@ -23,12 +23,15 @@ class Later:
         self.by = by
 
     def __add__(self, more: timedelta) -> Self:
+        """Return a placeholder for a time that is later by `more`."""
         return type(self)(self.by + more)
 
     def __sub__(self, less: timedelta) -> Self:
+        """Return a placeholder for a time that is earlier by `less`."""
         return type(self)(self.by - less)
 
     def __clause_element__(self) -> ColumnElement[datetime]:
+        """Return the named SQL parameter that the scheduler fills with the time of its pass plus the offset."""
         return literal_column(f":{_name('at', self.by)}", UtcDateTime())
 
 
@@ -36,6 +39,7 @@ class LaterDay(Later):
     """An SQL placeholder for the local date of the scheduler's pass plus an offset."""
 
     def __clause_element__(self) -> ColumnElement[Any]:
+        """Return the named SQL parameter that the scheduler fills with the local date of its pass plus the offset."""
         return literal_column(f":{_name('day', self.by)}", Date())
 
 
@@ -51,7 +55,9 @@ def any_of(query: Select[*tuple[Any, ...]]) -> Exists:
 
 
 def parameter(name: str) -> BindParameter[Any]:
-    """Return the typed bind parameter for a placeholder name."""
+    """Return the date or time bind parameter for one of the scheduler's SQL placeholders, such as ``at_m3600`` (one
+    hour ago).
+    """
     return bindparam(name, type_=Date() if name.startswith("day") else UtcDateTime())
 
 

@@ -25,7 +25,9 @@ ON_NOTICE = N_("您关注的“%(title)s”有新的公示；有不同意见，�
 
 
 def disclosed(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> None:
-    """Send a disclosure's summary to its subject's followers, except for notices, which `on_notice` handles."""
+    """Send the summary of a new public log entry to its subject's followers, except for public notices, which have
+    their own notification.
+    """
     if not kind.startswith("notice."):
         actions.send_to_followers(ref, sentence, now)
 

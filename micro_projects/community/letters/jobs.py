@@ -21,7 +21,9 @@ def mailings(now: datetime) -> Iterator[Due]:
 
 
 def delivered(due: Due, now: datetime) -> None:
-    """Do nothing: the job's `piece` function has already delivered the mailings."""
+    """Do nothing: the scheduler requires a final step, but this job has already delivered the queued notifications
+    in smaller steps.
+    """
 
 
 JOBS = (

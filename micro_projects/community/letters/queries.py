@@ -63,13 +63,16 @@ def words() -> dict[str, Label[str]]:
 
 
 def as_read(ids: Collection[int]) -> dict[int, dict[str, Any]]:
-    """Return the displayed `msgid` and `facts` (see `words`) by notification id."""
+    """Return the `msgid` and `facts` to display for each notification, by id, with references to the public log and
+    redactions resolved.
+    """
     rows = db.session.execute(*_select_as_read(list(ids))) if ids else ()
     return {id_: {"facts": canonical.load(facts.encode()), "msgid": msgid} for id_, msgid, facts in rows}
 
 
 @built_once
 def _select_as_read(ids: Sequence[int]) -> Select[int, str, str]:
+    """Select the id, displayed message id and displayed values (JSON) of these notifications."""
     return select(Letter.id, words()["msgid"], words()["facts"]).where(Letter.id.in_(ids))
 
 
@@ -168,6 +171,7 @@ def followers_of(subject_ids: Iterable[int]) -> Iterator[None]:
 
 @built_once
 def _select_followers_of(subject_ids: Sequence[int]) -> Select[int, int]:
+    """Select (subject id, person id) for the current followers of these subjects."""
     query = select(Follow.subject_id, Follow.person_id)
     return query.where(Follow.subject_id.in_(subject_ids), Follow.stopped_at.is_(None))
 

@@ -30,7 +30,9 @@ EVENING = 18
 
 
 def weight(facts: Mapping[str, Any], now: datetime) -> int:
-    """Return `DEADLINE` if the message's facts include a future time, else `ORDINARY`."""
+    """Return a notification's priority: `DEADLINE` if its placeholder values include a future time, else
+    `ORDINARY`.
+    """
     named = (
         datetime.fromisoformat(v["moment"]) if isinstance(v, dict) and "moment" in v else v
         for v in facts.values()

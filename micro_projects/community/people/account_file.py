@@ -129,8 +129,8 @@ def read(
 def _otherwise(
     first: dict[tuple[str, str], tuple[str, int]], why: str, of: str, said: str, line: int
 ) -> tuple[bool, str, dict[str, object]]:
-    """Return the check (failed, message, values) that the identifier `of` had no value other than `said` in an
-    earlier row.
+    """Check that a staff file gives the login or ID number `of` the same value `said` as on its first row,
+    remembered in `first`; return (conflicts, message, message values).
     """
     before, at = first.setdefault((why, of), (said, line)) if of and said else (said, line)
     return before != said, why, {"other": at}
@@ -148,7 +148,7 @@ def namesakes(lines: Iterable[RoleLine]) -> dict[str, tuple[int, int]]:
 
 
 def in_turns(lines: Iterable[RoleLine]) -> Iterator[list[RoleLine]]:
-    """Split the lines into batches for short transactions, with each person's lines in one batch."""
+    """Split a staff file's lines into batches for short transactions, with each person's lines in one batch."""
     of: dict[tuple[str, ...], list[RoleLine]] = {}
     for line in lines:
         of.setdefault(line.same, []).append(line)

@@ -21,7 +21,8 @@ def take_up(
     now: datetime,
     held: Container[RoleLine] = (),
 ) -> list[int]:
-    """Grant each line's role, creating people and accounts as needed; return the distinct person ids.
+    """Grant the role of each staff file line, creating people and accounts as needed; return the distinct person
+    ids.
 
     For the CLI; there is no permission check. `hashes` maps logins to password hashes, and existing accounts are
     unchanged. Lines in `held` already have their role.
@@ -40,7 +41,9 @@ def take_up(
 
 
 def _person(by: Actor, line: RoleLine, hashes: Mapping[str, str], now: datetime) -> int:
-    """Find or create the line's person, and their account if the line has a login; return the person id."""
+    """Find or create the person of a staff file line, and their account if the line has a login; return the person
+    id.
+    """
     said = Newcomer(line.name, line.national_id, line.phone)
     person_id = person_for(by, said, now)
     if line.login and db.session.get(Account, person_id) is None:

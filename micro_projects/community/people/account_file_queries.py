@@ -54,7 +54,9 @@ def of_strangers(lines: Sequence[RoleLine]) -> set[str]:
 
 
 def own_logins(there: Mapping[RoleLine, int]) -> set[str]:
-    """Return the logins in `there` (line to person id) that already belong to the line's own person."""
+    """Return the logins of already imported staff file lines (`there`: line to person id) whose account belongs to
+    that same person.
+    """
     query = select(Account.login, Account.person_id).where(Account.login.in_({line.login for line in there}))
     whose = {row.login: row.person_id for row in db.session.execute(query)}
     others = {line.login for line, person_id in there.items() if whose.get(line.login) != person_id}

@@ -210,9 +210,9 @@ def open_account(
 
 
 def reset_password(by: Actor, place: Place, account: Account, new_hash: str, now: datetime) -> None:
-    """Reset a password for someone at the service counter.
+    """Reset a password for someone at the service counter, ending their sessions and two-step verification.
 
-    Raises `Refused` unless `by` may help them (see `helped_by`).
+    Raises `Refused` unless `by` is a worker or administrator responsible for them.
     """
     permit(by, "people.reset_password", place.id, place.path)
     require(helped_by(by, place.path, [account.person_id], now), rules.NOT_THEIR_ACCOUNT)

@@ -84,7 +84,9 @@ def holders() -> Iterator[Finding]:
 
 
 def _holds(terms: list[_Term], by: frozenset[str], step: Step) -> bool:
-    """Return whether one of the terms gave a role in `by` at the transition's date and area."""
+    """Return whether one of a person's role terms gave them a role in `by` at the date and in the area of the
+    audited transition `step`.
+    """
     roles = by.union(*(STANDS_FOR.get(role, ()) for role in by))
     day = step.at.astimezone(ZONE).date()
     return any(
@@ -182,7 +184,9 @@ def require_own_key() -> None:
 
 
 def _opened() -> list[bool]:
-    """Return whether the master key unwraps the first and the last data key; empty if there are none."""
+    """Return two flags: whether the master key unwraps the first and the last person's data key; empty if there are
+    no keys.
+    """
     query = select(PersonKey.wrapped).where(PersonKey.wrapped.is_not(None)).limit(1)
     ends = [db.session.scalar(query.order_by(by)) for by in (PersonKey.person_id, PersonKey.person_id.desc())]
     return [queries.vault().fits(wrapped) for wrapped in ends if wrapped]

@@ -71,6 +71,7 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
     with click.progressbar(length=1, label="Written, in force when all are", file=sys.stderr) as bar:
 
         def report(done: int, of: int) -> None:
+            """Advance the progress bar to `done` out of `of`."""
             bar.length = of
             bar.update(done - bar.pos)
 
@@ -166,7 +167,9 @@ def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dic
 
 
 def _take_up(lines: Sequence[RoleLine], there: Container[RoleLine], *, with_passwords: bool) -> list[int]:
-    """Import the lines in short transactions, printing each batch's new passwords on commit; return the person ids."""
+    """Import a staff file's lines in short transactions, printing each batch's new passwords on commit; return the
+    person ids. Lines in `there` already have their role.
+    """
     everybody: list[int] = []
     heading = ["login,password"]
     for turn in account_file.in_turns(lines):
@@ -267,7 +270,7 @@ def _read(file: Path) -> bytes:
 
 
 def _known_places() -> dict[str, int]:
-    """Return area ids by code, and also by name where the name is unique."""
+    """Return administrative area ids by code, and also by name where the name is unique."""
     known = places.below([""])
     names = Counter(place.name for place in known)
     by_name = {place.name: place.id for place in known if names[place.name] == 1}
@@ -281,7 +284,7 @@ def _say(notes: Sequence[str]) -> None:
 
 
 def _stop_at(faults: list[Fault]) -> None:
-    """Print each fault and exit with code 2, if there are any."""
+    """Print an import file's row errors to stderr and exit with code 2, if there are any."""
     for fault in faults:
         click.echo(said(fault), err=True)
     if faults:

@@ -14,7 +14,9 @@ WAITING = N_("%(place)s：%(number)s 位居民等您核对身份（开通账号�
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
-    """Return a task for each of the worker's or administrator's communities with pending requests."""
+    """Return a task list item for each of the worker's or administrator's communities where residents' account or
+    correction requests await a decision.
+    """
     paths = [h.path for h in actor.holdings if h.role in ("worker", "admin")]
     return [
         DeskItem(

@@ -46,7 +46,7 @@ def notify_people(
 
 @Event
 def roll_created(place: Place, added: int, now: datetime, /) -> None:
-    """A community's roll was drawn up, with `added` new residents."""
+    """Announce that an import changed who is on a community's roll, with `added` new residents."""
 
 
 @Event
@@ -86,4 +86,6 @@ def suggest_start_page(actor: Actor, /) -> str:
 
 @Event
 def list_frozen_roll_entries(person_id: int, /) -> dict[str, tuple[int, int, bool, bool]]:
-    """Return, per unclosed round: the person's roll entry, the entry they vote under, if it is shared, if it voted."""
+    """Return, by code of each unclosed voting round, the person's (roll entry id, id of the entry they vote under,
+    whether the ballot is shared with their household, whether it was cast).
+    """

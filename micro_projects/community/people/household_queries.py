@@ -29,4 +29,5 @@ def with_households(people: Collection[int]) -> set[int]:
 
 @built_once
 def _select_with_households(people: Sequence[int]) -> Select[int]:
+    """Select the ids of everyone who shares a household on the roll with one of `people`."""
     return select_households(people)

@@ -53,9 +53,8 @@ def match_people(said: Sequence[Said]) -> list[int | None]:
 
 
 def by_phone(said: Sequence[Said | None]) -> list[int | None]:
-    """Return the person id matching each entry's phone and name, in order, or None.
-
-    For entries without a known ID number.
+    """Return the id of the one existing person with each entry's phone and name, in order; None where there is no
+    unique match or the entry is None.
     """
     found: list[int | None] = [None] * len(said)
     left = [(at, one) for at, one in enumerate(said) if one and one.phone and one.name]
@@ -105,7 +104,11 @@ def phone_forms(phone: str) -> set[str]:
 
 
 def person_for(by: Actor, said: Said, now: datetime, *, in_full: bool = False) -> int:
-    """Return the id of the matching person, creating one if needed. `in_full` unmasks their public name."""
+    """Return the id of the person with these identifying details, creating one if needed. `in_full` unmasks their
+    public name.
+
+    A match without an ID number gets the given one, if `by` is the CLI or their administrator.
+    """
     person_id = match_people([said])[0]
     if person_id is None:
         return actions.add_person(

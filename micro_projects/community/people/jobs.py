@@ -61,7 +61,7 @@ def old_requests(now: datetime) -> Iterator[Due]:
 
 
 def lapse_request(due: Due, now: datetime) -> None:
-    """Expire the undecided request named by `due`."""
+    """Scheduled job: expire the resident's undecided account or correction request named by `due`."""
     lapse(CLOCK_ACTOR, db.session.get_one(PersonRequest, int(due.key)), now)
 
 

@@ -38,7 +38,9 @@ class Frozen(NamedTuple):
 
     @property
     def idle(self) -> bool:
-        """Return whether the entry can be dropped without anyone losing a ballot."""
+        """Return whether this entry on a round's frozen voter roll can be dropped: it has not voted and shares no
+        household ballot.
+        """
         return not (self.shared or self.voted)
 
 
@@ -132,14 +134,14 @@ def _may_go(person_id: int, now: datetime) -> bool:
 
 
 def _frozen_on(person_id: int) -> dict[str, Frozen]:
-    """Return a person's frozen roll entries by round code, for unfinished rounds."""
+    """Return a person's entries on the frozen voter rolls of unfinished voting rounds, by round code."""
     told = people_hooks.list_frozen_roll_entries.emit(person_id)
     return {code: Frozen(*one) for some in told for code, one in some.items()}
 
 
 def _end_second_vote(theirs: Mapping[str, Frozen], twice: list[str]) -> list[str]:
-    """Block the duplicate's roll entries from voting unless they voted or are needed; return the rounds where two
-    votes remain.
+    """When merging duplicate people, block the duplicate's frozen roll entries (`theirs`, by round code) from
+    voting unless they voted or are needed; return those of the rounds `twice` where two votes remain.
     """
     needed = {one.entry_id for code, one in theirs.items() if code not in twice or not one.idle}
     for entry_id in {one.entry_id for one in theirs.values()} - needed:
@@ -162,7 +164,9 @@ def _keep_vote(kept: int, double: int, entry_ids: set[int], now: datetime) -> No
 
 
 def _enrol(kept: int, double: int, now: datetime) -> None:
-    """Remove the duplicate's roll entry, recreating it for `kept` if they have none."""
+    """When merging duplicate people, remove the duplicate's roll entry, recreating it for the person `kept` if they
+    have none.
+    """
     entry = queries.entry_of(double)
     if entry is None:
         return
@@ -182,8 +186,8 @@ def _enrol(kept: int, double: int, now: datetime) -> None:
 
 
 def _hand_over(kept: int, double: int) -> None:
-    """Re-encrypt for `kept` the duplicate's fields that it lacks, and delete the duplicate's ID number and
-    contacts.
+    """When merging duplicate people, re-encrypt for the person `kept` the ID number and contacts that only `double`
+    has, and delete them from `double`.
     """
     vault = queries.vault()
     key, old = require_found(queries.key_of(kept), rules.NO_PERSON), queries.key_of(double)

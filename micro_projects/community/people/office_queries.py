@@ -28,6 +28,7 @@ def password_set_by_others(person_id: int, since: datetime) -> datetime | None:
 
 @built_once
 def _select_password_set_by_others(person_id: int, since: datetime) -> Select[datetime]:
+    """Select the latest time after `since` that someone else created the person's account or set its password."""
     return select(func.max(JournalEntry.at)).where(
         JournalEntry.at > since,
         JournalEntry.act.in_(SET_BY_OTHERS),

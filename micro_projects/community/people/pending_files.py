@@ -25,7 +25,9 @@ _TOKEN = re.compile(r"[A-Za-z0-9_-]{24}")
 
 
 def keep(data: str, purpose: str) -> str:
-    """Store `data` encrypted and bound to `purpose`, and return the token that retrieves it."""
+    """Store an upload that awaits confirmation in a temporary file, encrypted and bound to `purpose`, and return
+    the token that retrieves it. Also deletes expired ones.
+    """
     folder = _folder()
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     sweep()
@@ -65,7 +67,7 @@ def read_upload(field: FileField, purpose: str) -> tuple[bytes, str]:
 
 
 def drop(token: str) -> None:
-    """Delete a pending file, if it exists."""
+    """Delete the temporary file of an upload that awaited confirmation, if it exists."""
     if _TOKEN.fullmatch(token):
         (_folder() / token).unlink(missing_ok=True)
 
@@ -81,6 +83,6 @@ def sweep() -> None:
 
 
 def _folder() -> Path:
-    """Return the directory of pending files."""
+    """Return the directory for uploads that await confirmation."""
     folder: Path = current_app.extensions["settings"].common / "pending"
     return folder

@@ -73,7 +73,9 @@ def signed_in(person_id: int, epoch: int, now: datetime, *, alone: bool = False)
 
 
 def _actor_of(person_id: int, rows: Sequence[Any]) -> Actor | None:
-    """Build an `Actor` from the rows of `_select_actor`; None if the person does not exist."""
+    """Build an `Actor` from the rows of the sign-in query, whose first column marks each as the person, a role, a
+    roll entry or the unread count; None if the person does not exist.
+    """
     name = next((r[2] for r in rows if r[0] == "-"), None)
     if name is None:
         return None
@@ -94,7 +96,7 @@ def _actor(person_id: int, now: datetime) -> tuple[Executable, dict[str, Any]]:
 
 @cache
 def _actor_as_text(dialect: str) -> Executable:
-    """Return `_select_actor` precompiled for the database dialect."""
+    """Return the query that loads a person with their roles and roll entry, precompiled for the database dialect."""
     return as_text(_select_actor, db.engine.dialect, person_id=Integer(), today=Date())
 
 
@@ -186,7 +188,9 @@ def holders(path: str, now: datetime, roles: Sequence[str] = ()) -> Sequence[Hol
 def _holders(
     today: date, paths: Sequence[str], roles: Sequence[str], *, every: bool
 ) -> Select[*tuple[Any, ...]]:
-    """Build the query for `holders`; `every` disables the role filter."""
+    """Select (holding id, person id, name, role, area name, start, end, area path) for the roles in force on
+    `today` in the areas at `paths`; `every` disables the filter on `roles`.
+    """
     return (
         select(
             RoleHolding.id,
@@ -218,6 +222,7 @@ def roll_size(place_id: int) -> int:
 
 @built_once
 def _select_roll_size(place_id: int) -> Select[int]:
+    """Select the number of residents currently on a community's roll."""
     return select(func.count()).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
 
 
@@ -268,6 +273,7 @@ def names(person_ids: Sequence[int]) -> dict[int, str]:
 
 @built_once
 def _select_names(person_ids: Sequence[int]) -> Select[int, str]:
+    """Select the ids and public names of these people."""
     return select(Person.id, Person.public_name).where(Person.id.in_(person_ids))
 
 
@@ -317,6 +323,9 @@ def listed(code: str, place_id: int) -> Listed:
 
 @built_once
 def _select_listed(code: str, place_id: int) -> Select[RollEntry, str, str, str, str]:
+    """Select a community's current roll entry by code, with the resident's public name, grid name, login and URL
+    token.
+    """
     return (
         select(RollEntry, Person.public_name, Place.name, Account.login, Person.token)
         .join(Person, Person.id == RollEntry.person_id)
@@ -343,6 +352,7 @@ def my_entry(person_id: int) -> MyEntry | None:
 
 @built_once
 def _select_my_entry(person_id: int) -> Select[str, str, str, str, datetime]:
+    """Select the community name and code, grid name, household and enrolment time of a person's current roll entry."""
     community, grid = get_alias(Place, "community"), get_alias(Place, "grid")
     return (
         select(community.name, community.code, grid.name, RollEntry.household, RollEntry.added_at)

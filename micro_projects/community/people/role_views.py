@@ -150,6 +150,7 @@ def close_account(place: str) -> Any:
     found_place, form = _mine(place), CloseAccount(prefix="closing")
 
     def page(refused: Refused | None) -> str:
+        """Render the roles page with the close-account form and its errors."""
         return _page(found_place, closing=form, extra={"closing": format_refusal_lines(refused)})
 
     if token := request.form.get("person"):

@@ -55,6 +55,7 @@ def sealed_fields(person_ids: Sequence[int], kinds: Sequence[str]) -> Iterator[t
 def _select_sealed_fields(
     person_ids: Sequence[int], kinds: Sequence[str]
 ) -> Select[int, str, bytes | None, bytes | None]:
+    """Select (person id, kind, ciphertext, wrapped key) for these people's encrypted fields of `kinds`."""
     return (
         select(PersonSecret.person_id, PersonSecret.kind, PersonSecret.ciphertext, PersonKey.wrapped)
         .join(PersonKey, PersonKey.person_id == PersonSecret.person_id)
@@ -69,6 +70,7 @@ def has_two_step(person_id: int) -> bool:
 
 @built_once
 def _select_has_two_step(person_id: int) -> Select[int]:
+    """Select a row if the person has enabled two-step verification."""
     return select(PersonSecret.id).where(PersonSecret.person_id == person_id, PersonSecret.kind == "two_step")
 
 

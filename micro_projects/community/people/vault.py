@@ -60,6 +60,7 @@ class Vault:
         key = self._data_key(wrapped)
 
         def seal(kind: str, value: str) -> bytes:
+            """Encrypt one personal field, bound to its `kind`; return the nonce followed by the ciphertext."""
             nonce = os.urandom(12)
             return nonce + key.encrypt(nonce, value.encode(), kind.encode())
 

@@ -31,6 +31,7 @@ def sign_in() -> Any:
 
 
 def _sign_in_page(form: SignIn) -> str:
+    """Render the sign-in page, offering single sign-on if it is configured."""
     by_city = bool(current_app.extensions["settings"].oidc_issuer)
     return render_template("community/people/sign_in.html", form=form, by_city=by_city)
 

@@ -129,9 +129,10 @@ def _works(on: date, standing: Standing) -> bool:
 
 
 def _as_of_year(all_days: Sequence[Day], brought: Sequence[Day], standing: Standing) -> list[Day]:
-    """Sort the days and set each to its year's source and provisional flag.
+    """Return the calendar days sorted, each with its year's source and provisional flag as set by the imported days
+    `brought`.
 
-    A supplement does not make a year final.
+    Importing only a few days does not make a year final.
     """
     said: dict[int, tuple[str, bool]] = {}
     for year in _years(brought):

@@ -128,6 +128,7 @@ def working_days_between(start: datetime, end: datetime, calendar: Calendar) -> 
 
 
 def _nth_working_day(day: date, n: int, calendar: Calendar, stride: timedelta = DAY) -> date:
+    """Return the `n`-th working day after `day`, or before it if `stride` is negative; `day` itself for 0."""
     while n:
         day += stride
         n -= calendar.is_working_day(day)
@@ -135,17 +136,19 @@ def _nth_working_day(day: date, n: int, calendar: Calendar, stride: timedelta = 
 
 
 def _rests_on_provisional(first: date, last: date, calendar: Calendar) -> bool:
-    """Return whether any year from `first` to `last` is provisional."""
+    """Return whether the calendar lacks official holiday data for any year from `first` to `last`."""
     return any(calendar.is_provisional(date(year, 1, 1)) for year in range(first.year, last.year + 1))
 
 
 def _local_day(instant: datetime, calendar: Calendar) -> date:
+    """Return the date of `instant` in the calendar's time zone. Raises `ValueError` for a naive time."""
     if instant.tzinfo is None:
         raise ValueError("an instant without its zone")
     return instant.astimezone(calendar.zone).date()
 
 
 def _midnight_after(day: date, calendar: Calendar) -> datetime:
+    """Return 24:00 local time on `day`, in UTC."""
     return _at(day + DAY, time.min, calendar)
 
 

@@ -48,7 +48,9 @@ def rows(years: Iterable[int] = YEARS) -> Iterator[Row]:
 
 
 def is_announced(year: int) -> bool:
-    """Return whether the `holidays` package has the year's notice, which shows in its working weekends."""
+    """Return whether the `holidays` package has China's official holiday schedule for the year, which shows in its
+    working weekends.
+    """
     return any(working for working, _ in _load_special_days(year).values())
 
 
@@ -94,6 +96,7 @@ def _load_special_days(year: int) -> Mapping[date, tuple[bool, str]]:
     named = {day: one for day, label in table.items() for one in _FESTIVALS if one in label}
 
     def name_festival(day: date) -> str:
+        """Return the name of the Chinese public holiday that a day off belongs to, normally the nearest one."""
         if (
             day.month == 10 and day not in named
         ):  # Mid-Autumn may be nearer, but these days are National Day's

@@ -60,7 +60,8 @@ def find_year(text: str) -> int:
 
 
 def read(text: str, year: int) -> list[Day]:
-    """Parse the notice and return any days it names in the previous December, then every day of `year`.
+    """Parse the State Council's holiday notice and return any days it names in the previous December, then every
+    day of `year`.
 
     Raises `Refused` (422) if it is incomplete or for another year.
     """
@@ -108,7 +109,9 @@ def _days(sentence: str, year: int) -> list[date]:
 
 
 def _day(said: tuple[str | None, ...], year: int, month: int) -> date:
-    """Build a date from a regex match. Raises `Refused` if it does not exist or is not the stated weekday."""
+    """Build a date from the (year, month, day, weekday remark) matched in a holiday notice, defaulting to `year`
+    and `month`. Raises `Refused` if it does not exist or is not the stated weekday.
+    """
     own_year, own_month, day, aside = said
     try:
         made = date(int(own_year or year), int(own_month or month), int(day or 0))

@@ -62,6 +62,7 @@ def in_force(place_id: int) -> Edition | None:
 
 @built_once
 def _select_in_force(place_id: int) -> Select[*tuple[Any, ...]]:
+    """Select the id of a community's newest map version and its current number of grids."""
     grids = select(func.count()).where(Place.parent_id == place_id, Place.level == "grid").scalar_subquery()
     return select(func.max(PlaceMap.id), grids).where(PlaceMap.place_id == place_id)
 
@@ -112,6 +113,7 @@ def all_editions(place_id: int) -> Sequence[Past]:
 
 @built_once
 def _select_all_editions(place_id: int) -> Select[int, datetime]:
+    """Select the number and upload time of a community's latest 50 map versions, newest first."""
     query = select(PlaceMap.edition, PlaceMap.at).where(PlaceMap.place_id == place_id)
     return query.order_by(PlaceMap.edition.desc()).limit(50)
 

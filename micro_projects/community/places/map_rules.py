@@ -129,14 +129,16 @@ class Map:
         return _around([p for grid in self.grids for polygon in grid.polygons for p in polygon[0]])
 
     def grid_at(self, lon: int, lat: int) -> str:
-        """Return the code of the grid that contains a position, or ""."""
+        """Return the code of the map's grid that contains a position (in millionths of a degree), or ""."""
         for grid in self.grids:
             if any(_inside(polygon, lon, lat) for polygon in grid.polygons):
                 return grid.code
         return ""
 
     def near(self, lon: int, lat: int, metres: int) -> list[str]:
-        """Return the codes of the grids that contain a position or are within `metres` of it."""
+        """Return the codes of the map's grids that contain a position (in millionths of a degree) or are within
+        `metres` of it.
+        """
         return [
             grid.code
             for grid in self.grids
@@ -269,7 +271,9 @@ class _Reading:
         return points
 
     def _positions(self, n: int, listed: Any) -> tuple[Position, ...]:
-        """Validate a list of coordinates, counting them against the file's limit."""
+        """Validate the GeoJSON coordinates of feature number `n`, counting them against the file's limit; return
+        them in millionths of a degree.
+        """
         self.left -= len(_list(n, listed))
         require(self.left >= 0, TOO_MANY)
         return tuple(_position(n, p) for p in listed)

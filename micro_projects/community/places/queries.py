@@ -250,7 +250,9 @@ def calendar_days() -> Sequence[CalendarDay]:
 
 
 def standing_calendar() -> Standing:
-    """Return the current calendar in the form that `calendar_file.laid_over` merges an import into."""
+    """Return the current working-day calendar's special days, and each year's source and provisional flag, for
+    merging an import into.
+    """
     years = {year.year: (year.source, year.provisional) for year in calendar_years()}
     days = {day.on: Day(day.on, day.working, day.name, *years[day.on.year]) for day in calendar_days()}
     return Standing(days, years)

@@ -109,6 +109,7 @@ def import_map_post(place: str) -> Any:
     written = request.form.get("written", "")
 
     def page(refused: Refused | None) -> Any:
+        """Render the map upload page, with any refusal as the file field's error."""
         form.file.errors = format_refusal_lines(refused) or form.file.errors
         return _upload_page(community, form)
 
@@ -122,6 +123,7 @@ def import_map_post(place: str) -> Any:
 
 
 def _upload_page(community: Place, form: ImportMap) -> str:
+    """Render the page for uploading a community's map, listing its grids."""
     return render_template(
         "community/map_upload.html", place=community, form=form, grids=queries.grids(community.id)
     )

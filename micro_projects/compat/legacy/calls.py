@@ -236,6 +236,10 @@ class _SharedCalls(Calls):
         return declared + [key.removesuffix(suffix) for key in keys if key.endswith(suffix)]
 
     def __call__(self, name: str, kind: str, *args: Any, **kwargs: Any) -> Any:
+        """Call the typed hook that has the old string `name`, for `kind`.
+
+        Raises `LookupError` if no package implements it.
+        """
         hook, key = _find_hook(name, kind)
         if key not in hook.functions:
             raise LookupError(f"nobody answers {name} for {kind}")

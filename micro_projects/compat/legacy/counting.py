@@ -15,7 +15,9 @@ from micro_projects.voting.counting.tally import file_bytes
 
 
 def winners(standing: ScoredRound, *, rising: bool, completed: bool) -> tuple[str, ...]:
-    """Return only the funded project ids under equal shares, skipping the tie analysis for speed."""
+    """Count a voting round by the method of equal shares and return only the funded project ids, skipping the tie
+    analysis for speed.
+    """
     method = Method(standing, shares_of(standing.data, standing.rule), rising, completed)
     return method.outcome(method.ranks()).winners
 

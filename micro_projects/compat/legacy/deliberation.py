@@ -112,7 +112,7 @@ def grounds(asked: Asked, members: Collection[int], on: date) -> dict[int, str]:
 
 
 def waiting(place_ids: Sequence[int]) -> list[tuple[str, ByElection, int]]:
-    """Return (area code, by-election, number) for the pending by-elections in these areas; see `waiting_in`."""
+    """Return (area code, by-election, number) for the pending council by-elections in these areas."""
     return [(place.code, row, number) for place, row, number in waiting_in(_paths(place_ids))]
 
 

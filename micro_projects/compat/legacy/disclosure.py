@@ -23,8 +23,8 @@ from micro_projects.kernel.tlog import merkle
 
 
 def pack_lines(facts: Mapping[str, Any]) -> list[Any]:
-    """Return the cycle rules in a C1 disclosure's facts as a flat list of lines; pages use
-    `cycles.pack_table.parts`.
+    """Return the cycle rules published in a cycle-opening disclosure's facts, as a flat list of display lines;
+    empty if it has none.
     """
     pack = facts.get("pack")
     return pack_table.lines(Pack.said(pack), frozenset(pack)) if pack else []

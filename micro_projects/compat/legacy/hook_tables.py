@@ -14,7 +14,9 @@ _OLD_NAMES = {hook: (name, kind) for name, (hook, kind) in (HOOKS | EVENTS).item
 def _build_tables(
     package: str,
 ) -> tuple[dict[tuple[str, str], Function], tuple[tuple[str, str, Function], ...]]:
-    """Return a package's old-style ``ANSWERS`` and ``LISTENS`` tables."""
+    """Return a package's hook implementations by (name, kind) and its event listeners as (name, kind, function), in
+    the format of earlier releases.
+    """
     answers, listens = {}, []
     for hook, key, function in import_module(f"micro_projects.{package}.hooks").BINDINGS:
         if hook in _OLD_NAMES:

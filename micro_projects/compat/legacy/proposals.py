@@ -24,7 +24,9 @@ from micro_projects.proposals.proposal.page_queries import newest_and_stopped
 
 
 def d3_released() -> list[Waiting]:
-    """Return the selected proposals released by their D3 notice, with the release times."""
+    """Return the selected proposals whose selection notice (D3) has ended its objection hold, with the release
+    times.
+    """
     return list(approvals().values())
 
 

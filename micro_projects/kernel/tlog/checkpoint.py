@@ -22,6 +22,7 @@ class Checkpoint:
     """Extension lines from other implementations; this application writes none."""
 
     def __post_init__(self) -> None:
+        """Raise `BadNote` if the log checkpoint's origin, extension lines, size or root hash is invalid."""
         lines = (self.origin, *self.extensions)
         if not all(lines) or any(c < " " for line in lines for c in line):
             raise note.BadNote("the origin and every further line have something in them, and are one line")

@@ -25,6 +25,7 @@ class Verifier:
     public: bytes
 
     def __post_init__(self) -> None:
+        """Raise `BadNote` unless the witness's name is valid and its public key has 32 bytes."""
         note.check_name(self.name)
         if len(self.public) != note.KEY_BYTES:
             raise note.BadNote("a public key has 32 bytes")

@@ -54,6 +54,7 @@ class Verifier:
     public: bytes
 
     def __post_init__(self) -> None:
+        """Raise `BadNote` unless the key's name is valid and the public key has 32 bytes."""
         check_name(self.name)
         if len(self.public) != KEY_BYTES:
             raise BadNote("a public key has 32 bytes")
@@ -81,6 +82,7 @@ class Signer:
     private: bytes
 
     def __post_init__(self) -> None:
+        """Raise `BadNote` unless the key's name is valid and the private key has 32 bytes."""
         check_name(self.name)
         if len(self.private) != KEY_BYTES:
             raise BadNote("a private key has 32 bytes")
@@ -151,7 +153,8 @@ def sign(text: str, signers: Sequence[Signer]) -> str:
 
 
 def open_note(raw: str | bytes, verifiers: Iterable[Verifies]) -> Note:
-    """Parse and verify a note.
+    """Parse and verify a signed note (C2SP), such as a log checkpoint; return its text, its signatures and the
+    known keys that signed it.
 
     Raises `BadNote` if it is malformed, no known key signed it, or a known key's signature is wrong.
     """
@@ -215,7 +218,7 @@ def parse_key(line: str) -> Verifier:
 
 
 def parse_secret(line: str) -> Signer:
-    """Parse a private key line (see `Signer.secret_line`).
+    """Parse a log's private signing key from its file format, ``PRIVATE+KEY+name+id+base64``.
 
     Raises `BadNote` if it is malformed or its id does not match.
     """

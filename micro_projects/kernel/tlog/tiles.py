@@ -76,7 +76,9 @@ def parse_path(written: str) -> Tile:
 
 
 def width(level: int, index: int, size: int) -> int:
-    """Return how many items a tile has in a log of `size` entries, from 0 (absent) to 256 (full)."""
+    """Return how many hashes or entries a transparency log tile has when the log has `size` entries, from 0
+    (absent) to 256 (full).
+    """
     there = size >> (max(level, 0) * HEIGHT)
     return max(0, min(WIDTH, there - index * WIDTH))
 
@@ -142,7 +144,9 @@ def hashes(data: bytes) -> Sequence[bytes]:
 
 
 def _row(level: int, there: int) -> Iterator[Tile]:
-    """Yield the tiles of one level that has `there` items, the last possibly partial."""
+    """Yield the transparency log tiles of one level that has `there` items, 256 per tile and the last possibly
+    partial.
+    """
     full, rest = divmod(there, WIDTH)
     yield from (Tile(level, index) for index in range(full))
     if rest:

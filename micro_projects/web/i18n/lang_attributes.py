@@ -27,7 +27,9 @@ def marked(html: str) -> str:
 
 
 def _mark(piece: re.Match[str]) -> str:
-    """Return one `_PIECE` match with its Chinese text marked."""
+    """Return one regex match of an HTML element or text with its Chinese marked ``lang="zh"``; scripts and already
+    marked elements are unchanged.
+    """
     kept, tag, attributes, text = piece.groups()
     if kept or " lang=" in (attributes or ""):
         return piece[0]

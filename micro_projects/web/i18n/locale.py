@@ -40,6 +40,7 @@ class Counted(str):
         return _agreeing(self.written, values)
 
     def __mod__(self, values: Any) -> str:
+        """Fill the message's placeholders with `values`, choosing singular or plural wording to match."""
         filled: str = self.agreeing(values) % values
         return filled
 
@@ -49,6 +50,9 @@ def _agreeing(written: str, values: Mapping[str, object]) -> str:
     one = False
 
     def chosen(part: re.Match[str]) -> str:
+        """Return the singular or plural of a ``{one|many}`` match; for a placeholder match, remember whether its
+        value is 1 and return it unchanged.
+        """
         nonlocal one
         if part[1]:
             one = str(values.get(part[1])) == "1"
@@ -106,6 +110,7 @@ class Catalogue(Domain):  # type: ignore[misc]  # the library has no types
     """The Flask-Babel domain: English from the catalogue, Chinese from the message ids."""
 
     def get_translations(self) -> Any:
+        """Return the translations for the request's language."""
         return catalogue()
 
 
@@ -158,6 +163,7 @@ def init(app: Any) -> None:
 
     @app.after_request
     def mark_chinese(response: Response) -> Response:
+        """Add ``lang="zh"`` to Chinese text in English HTML responses, for screen readers."""
         read = response.status_code != 303 and response.mimetype == "text/html" and not response.is_streamed
         if read and language() == "en":
             response.set_data(marked(response.get_data(as_text=True)))

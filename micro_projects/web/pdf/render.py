@@ -111,7 +111,9 @@ def _texts(data: Any) -> Iterator[str]:
 
 
 def _clean(data: Any) -> Any:
-    """Apply `printable` to every string in nested `data`."""
+    """Return nested `data` with every string adapted to the PDF fonts: invisible characters removed, missing ones
+    replaced and long words made breakable.
+    """
     if isinstance(data, str):
         return printable(data)
     if isinstance(data, Mapping):

@@ -41,7 +41,7 @@ def issue(by: Actor, place: Place, drawn: dict[int, str], now: datetime) -> None
 
 
 def require_help(by: Actor, place: Place, person_ids: Collection[int], now: datetime) -> None:
-    """Raise `Refused` unless `by` may issue activation codes for all these people."""
+    """Raise `Refused` unless `by` may issue account activation codes in this area for all these people."""
     permit(by, "people.print_slips", place.id, place.path)
     require(codes.helped_by(by, place.path, [*person_ids], now) == {*person_ids}, rules.NOT_THEIR_ACCOUNT)
 
@@ -62,9 +62,10 @@ def let_serve(
     channels: Mapping[int, str] | None = None,
     life: timedelta = code_rules.LIFE,
 ) -> list[Activation]:
-    """Store and return activations for code hashes (by person id), cancelling earlier ones.
+    """Store and return activation codes, given as keyed hashes by person id, cancelling earlier ones and writing
+    audit entries.
 
-    `channels` gives the channel of those not printed.
+    `channels` gives the delivery channel of those not printed.
     """
     ending.end_codes(list(macs), now)
     made = [

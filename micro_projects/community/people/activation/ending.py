@@ -47,15 +47,16 @@ def end_codes(person_ids: Sequence[int], now: datetime, *only: ColumnElement[boo
 
 
 def end_sent(person_ids: Sequence[int], kinds: Sequence[str], now: datetime) -> None:
-    """Cancel these people's unused codes that were sent to an address of one of these `kinds`; printed slips stay
-    valid.
+    """Cancel these people's unused activation codes that were sent to an address of one of these `kinds` (phone,
+    mail, wecom); printed slips stay valid.
     """
     channels = [channel for channel, kind in ADDRESSES.items() if kind in kinds]
     end_codes(person_ids, now, Activation.channel.in_(channels))
 
 
 def after_new_role(person_id: int, now: datetime) -> None:
-    """Cancel a new role holder's code or password if whoever issued it may no longer help them, and notify them.
+    """Cancel a new role holder's activation code or staff-set password if whoever issued it has no authority over
+    the account any more, and notify them.
 
     The caller writes the audit entry.
     """
@@ -67,8 +68,8 @@ def after_new_role(person_id: int, now: datetime) -> None:
 
 
 def _end_code(person_id: int, now: datetime) -> bool:
-    """Cancel the person's code if its issuer may no longer help them; return whether an unexpired code was
-    cancelled.
+    """Cancel the person's activation code if its issuer has no authority over their account any more; return
+    whether an unexpired code was cancelled.
     """
     code = codes.last_code(person_id)
     if code is None or code.used_at or code.ended_at:
@@ -121,7 +122,9 @@ def _administrators(person_id: int, now: datetime) -> list[queries.Holder]:
 
 
 def _ask_for_another(person_id: int, to_owner: str, to_helpers: str, now: datetime) -> None:
-    """Notify the person that they need a new code and, if they cannot sign in, the nearest administrators too."""
+    """Notify the person that they need a new activation code and, if they cannot sign in, the nearest
+    administrators too. `to_owner` and `to_helpers` are the message ids.
+    """
     people_hooks.notify_people.emit([person_id], build_message(to_owner), "/activate", now, at_once=True)
     if codes.logins([person_id]):
         return

@@ -19,8 +19,8 @@ from micro_projects.web.access import permit
 
 
 def send(by: Actor, place: Place, person_ids: Collection[int], now: datetime, *, waited_for: bool) -> int:
-    """Send a new code to each reachable person, cancelling earlier ones; return the count. Raises `Refused` if
-    nobody is reachable.
+    """Send a new activation code to each reachable person, cancelling earlier ones; return the count. Raises
+    `Refused` if nobody is reachable or `by` may not issue it.
 
     With `waited_for`, the recipient is waiting, so quiet hours do not apply.
     """
@@ -30,7 +30,9 @@ def send(by: Actor, place: Place, person_ids: Collection[int], now: datetime, *,
 
 
 def in_turns(place: Place, now: datetime) -> list[list[int]]:
-    """Return the ids of reachable residents who need a code, in batches of one transaction each."""
+    """Return the ids of residents who need an activation code and can be reached by message, in batches of one
+    transaction each.
+    """
     return _turns([one.person_id for one in queries.residents(place.id, now, None, by_message=True)])
 
 
@@ -40,7 +42,7 @@ def _turns(all_: list[int]) -> list[list[int]]:
 
 
 def send_to_waiting(by: Actor, place: Place, person_ids: Sequence[int], now: datetime) -> int:
-    """Send codes to those residents of a batch who still need one, and return the count."""
+    """Send activation codes to those residents of a batch who still need one, and return the count."""
     still = [
         one.person_id for one in queries.residents(place.id, now, None, by_message=True, among=person_ids)
     ]
@@ -48,19 +50,23 @@ def send_to_waiting(by: Actor, place: Place, person_ids: Sequence[int], now: dat
 
 
 def officials_in_turns(by: Actor, place: Place, now: datetime) -> list[list[int]]:
-    """Return the ids of reachable role holders who need a code and whom `by` may help, in batches."""
+    """Return the ids of role holders who need an activation code, can be reached by message and may be given one by
+    `by`, in batches.
+    """
     permit(by, "people.print_slips", place.id, place.path)
     return _turns(list(queries.reached_by(_unsent(queries.own_officials(by, place.path, now)))))
 
 
 def send_to_officials(by: Actor, place: Place, person_ids: Sequence[int], now: datetime) -> int:
-    """Send codes to those role holders of a batch who still need one, and return the count."""
+    """Send activation codes to those role holders of a batch who still need one, and return the count."""
     still = _unsent(queries.officials(place.path, now, among=person_ids))
     return send(by, place, still, now, waited_for=False) if still else 0
 
 
 def _unsent(officials: Sequence[queries.Waiting]) -> list[int]:
-    """Return the ids of those without a valid code or a recent delivery failure."""
+    """Return the person ids of the role holders who have neither a valid activation code nor a recent delivery
+    failure.
+    """
     return [one.person_id for one in officials if not (one.slip_until or one.undelivered)]
 
 
@@ -72,7 +78,9 @@ def send_to_asker(by: Actor, place: Place, person_id: int, now: datetime) -> Non
 def _send(
     by: Actor, place: Place, person_ids: Collection[int], now: datetime, *, waited_for: bool, life: timedelta
 ) -> int:
-    """Issue and send codes valid for `life` to the reachable people, and return the count."""
+    """Issue activation codes valid for `life`, queue them for the people who can be reached by message, and return
+    the count. Raises `Refused` if nobody can.
+    """
     channels = queries.reached_by(list(person_ids))
     require(channels, rules.NOT_REACHED)
     drawn = actions.draw(channels)
@@ -84,7 +92,7 @@ def _send(
 
 
 def note_all(activation_ids: Sequence[int], now: datetime, *, arrived: bool) -> None:
-    """Record whether these codes' messages were delivered; undelivered codes are cancelled."""
+    """Record whether these activation codes' messages were delivered; undelivered codes are cancelled."""
     came = {"sent_at": now} if arrived else {"undelivered_at": now, "ended_at": now}
     db.session.execute(
         update(Activation)

@@ -66,7 +66,7 @@ def _slip(name: str, login: str, code: str) -> dict[str, Any]:
 
 
 def _said(now: datetime) -> dict[str, Any]:
-    """Return the instructions common to all slips."""
+    """Return the instruction texts printed on every account activation slip, as template data."""
     plain = readable(f"{current_app.extensions['settings'].base_url}{ADDRESS}").partition("://")[2]
     return {
         "way": _("用手机扫右边的二维码；或者打开 %(address)s，填下面的码：", address=plain),

@@ -85,7 +85,7 @@ def officials(
 
 
 def officials_without_code(path: str, now: datetime) -> int:
-    """Return how many role holders in or below the area have neither an account nor a valid code."""
+    """Return how many role holders in or below the area have neither an account nor a valid activation code."""
     query = (
         select(func.count(RoleHolding.person_id.distinct()))
         .join(Place, Place.id == RoleHolding.place_id)
@@ -183,7 +183,7 @@ def an_address(kinds: Sequence[str]) -> ColumnElement[bool]:
 
 
 def _can_reach(now: datetime) -> ColumnElement[bool]:
-    """Return the condition that a person has an address for codes and no recent delivery failure."""
+    """Return the SQL condition that a person has an address for activation codes and no recent delivery failure."""
     kinds = [ADDRESSES[channel] for channel in open_channels() if channel in rules.CODES_GO_BY]
     address = select(PersonSecret.id).where(PersonSecret.person_id == Person.id, an_address(kinds))
     return and_(address.exists(), ~_undelivered(now))
@@ -243,8 +243,8 @@ def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) ->
 
 
 def in_office_beyond(by: Actor, path: str, person_ids: Sequence[int], now: datetime) -> set[int]:
-    """Return those of the people, on or joining the roll at `path`, whom `by` may not help because of a role they
-    hold.
+    """Return those of the people, on or joining the roll at `path`, who hold a role that puts their account beyond
+    the authority of `by`.
     """
     every = ties(person_ids, now).items()
     return {one for one, theirs in every if not may_help(by, path, Ties(theirs.roles, path))}
@@ -275,7 +275,7 @@ def of_tokens(tokens: Sequence[str]) -> dict[int, str]:
 
 
 def own_officials(by: Actor, path: str, now: datetime) -> list[Waiting]:
-    """Return the role holders without an account in or below the area whom `by` may help."""
+    """Return the role holders without an account in or below the area to whom `by` may issue activation codes."""
     every = officials(path, now)
     helped = helped_by(by, path, [one.person_id for one in every], now)
     return [one for one in every if one.person_id in helped]
@@ -304,7 +304,9 @@ class Found(NamedTuple):
 
 
 def whereabouts(person_ids: Sequence[int], now: datetime) -> dict[int, Found]:
-    """Return where to deliver each person's slip, by id, preferring their role to their home; two queries per 500."""
+    """Return where to hand each person their activation slip (role and area, else household), by person id; two
+    queries per 500.
+    """
     found: dict[int, Found] = {}
     for start in range(0, len(person_ids), 500):
         some = person_ids[start : start + 500]

@@ -60,7 +60,9 @@ def print_slip(place: str, token: str) -> Any:
 @bp.post("/people/<place>/codes")
 @allow("people.print_slips")
 def send_codes(place: str) -> Any:
-    """Send codes to all reachable residents or role holders, in several short transactions."""
+    """Send activation codes to all reachable residents or role holders without an account, in several short
+    transactions.
+    """
     where, form = _mine(place), PrintSlips()
     sent = 0
     try:
@@ -82,7 +84,7 @@ def send_codes(place: str) -> Any:
 @bp.post("/people/<place>/codes/<token>")
 @allow("people.print_slips")
 def send_code(place: str, token: str) -> Any:
-    """Send a code immediately to one waiting person, cancelling any earlier one."""
+    """Send an activation code immediately to one person at the service counter, cancelling any earlier one."""
     where, person = _mine(place), queries.by_token(token)
     with begin_form_write() as at:
         message_actions.send(get_actor(), where, [person.id], at, waited_for=True)
@@ -92,7 +94,7 @@ def send_code(place: str, token: str) -> Any:
 @bp.get("/people/<place>/codes/<token>")
 @allow("people.print_slips")
 def sent_code(place: str, token: str) -> Any:
-    """Show the delivery status of a person's latest code, and offer a slip if it failed."""
+    """Show the delivery status of a person's latest activation code, and offer a printed slip if it failed."""
     where, person = _mine(place), queries.by_token(token)
     actions.require_help(get_actor(), where, [person.id], now())
     return render_template(
@@ -141,7 +143,7 @@ def _page(place: Place, extra: Sequence[str] = ()) -> str:
 
 
 def _mine(code: str) -> Place:
-    """Return the area with this code. Raises `Refused` (403) unless the user may issue codes there."""
+    """Return the area with this code. Raises `Refused` (403) unless the user may issue activation codes there."""
     place = places.place(code)
     require(may(get_actor(), "people.print_slips", place.id, place.path), NOT_ALLOWED)
     return place

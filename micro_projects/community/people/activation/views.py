@@ -67,7 +67,9 @@ def _typed(typed: str) -> Activation | PersonRequest:
 
 
 def _wrong(address: str) -> Refused:
-    """Record a wrong code from this IP address and return the error to raise: unknown code or rate limit."""
+    """Record a wrong activation code from this IP address and return the error to raise: unknown code or rate
+    limit.
+    """
     limits = {f"slip|{address}": code_rules.TRIES, "slip": code_rules.ALL_TRIES}
     keys = {queries.vault().index("attempt", key): most for key, most in limits.items()}
     at = now()
@@ -90,6 +92,7 @@ def choose_password() -> Any:
     origin = queries.vault().index("origin", request.remote_addr or "").hex()[:16]
 
     def choose(login: str, password_hash: str) -> Account:
+        """Redeem the activation code with this login and password hash, and return the account."""
         with begin_write() as at:
             return activating.activate(activating.HOLDER, slip.id, login, password_hash, at, origin=origin)
 

@@ -44,9 +44,10 @@ def close_account(by: Actor, now: datetime) -> None:
 
 
 def close_account_for(by: Actor, place: Place, person_id: int, now: datetime) -> None:
-    """Close the account of someone who died or left, as an administrator.
+    """Close the account of someone who died or left.
 
-    See `require_closable` for the conditions.
+    Raises `Refused` unless `by` administers all of the person's past areas and the person has no roll entry or
+    role.
     """
     require_closable(by, place, person_id, now)
     let_go(by, place, person_id, now)

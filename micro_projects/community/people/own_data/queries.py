@@ -53,7 +53,9 @@ def select_forgotten_staff(on: Day) -> Select[int]:
 
 
 def _not_needed(on: Day) -> tuple[ColumnElement[bool], ...]:
-    """Return the conditions for an unerased person with no active account and no role that still counts on `on`."""
+    """Return the SQL conditions that a person's data is not yet erased and no longer needed: no active account, and
+    no role after `on` (contractors are kept three years longer).
+    """
     for_a_firm = (RoleHolding.role == "contractor") & (RoleHolding.until_on > on - FIRMS_LONGER)
     office = exists().where(
         RoleHolding.person_id == PersonKey.person_id,

@@ -55,7 +55,8 @@ def send_code(by: Actor, person_id: int, said: Newcomer, now: datetime) -> None:
 
 
 def ask(by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datetime, code: str = "") -> str:
-    """File a request for a community's staff; return its tracking code, or "" if the requester is signed in.
+    """File a resident's registration or correction request (`typed` is the form data) for a community's staff;
+    return its tracking code, or "" if the requester is signed in.
 
     Idempotent for a `code` that already tracks a request. Raises `Refused` (503) if too many requests are pending.
     """
@@ -84,7 +85,7 @@ def ask(by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datet
 
 
 def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
-    """Raise `Refused` if `by` cannot confirm the request.
+    """Raise `Refused` if `by` cannot confirm a resident's registration or correction request.
 
     The page also uses this to decide whether to offer the button.
     """

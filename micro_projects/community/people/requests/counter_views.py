@@ -26,7 +26,7 @@ from micro_projects.web.form_handling import handle_form
 @bp.get("/c/<place>/requests")
 @allow("people.decide_request")
 def person_requests(place: str) -> Any:
-    """List a community's pending requests, oldest first."""
+    """List the residents' registration and correction requests that await a decision in a community, oldest first."""
     community = _mine(place)
     waiting = [(one, requests.typed(one)) for one in requests.waiting(community.id)]
     names = queries.names([one.person_id for one, _ in waiting if one.person_id])
@@ -118,7 +118,10 @@ def refuse_request(place: str, token: str) -> Any:
 
 
 def _mine(code: str) -> Place:
-    """Return the community with this code. Raises `Refused` (403) unless the user may decide its requests."""
+    """Return the community with this code.
+
+    Raises `Refused` (403) unless the user may decide its residents' account and correction requests.
+    """
     community = places.community(code)
     require(may(get_actor(), "people.decide_request", community.id, community.path), NOT_ALLOWED)
     return community

@@ -36,6 +36,9 @@ def change_phone() -> Any:
     form, by_code = NewPhone(), "sms" in codes.open_channels()
 
     def change(at: datetime, _counted: None) -> str:
+        """Check the ID number, then change the phone number or, if SMS is configured, send a verification code to
+        it; return the next page's URL.
+        """
         number, phone = form.national_id.data, form.phone.data
         press, before = first_press(at)
         # the client controls duplicate detection, so always check
@@ -68,6 +71,7 @@ def confirm_phone() -> Any:
         return redirect(url_for("people.change_phone"), 303)
 
     def take(at: datetime, _counted: None) -> str:
+        """Check the typed SMS code and store the new phone number; return the account page's URL."""
         typed = "".join(one for one in form.code.data or "" if one.isdecimal())
         require(compare_digest(typed.encode(), sent[1].encode()), rules.WRONG_PHONE_CODE)
         asking.take_phone(get_actor(), sent[0], at)
@@ -107,6 +111,7 @@ def _asked(form: Form, kind: str) -> Any:
     entry = require_found(queries.entry_of(get_actor().id), NO_ENTRY)
 
     def ask(at: datetime) -> None:
+        """File the request to change the name or household. Raises `Refused` if the value is unchanged."""
         said = form[kind].data
         now_written = entry.household if kind == "household" else queries.secret(get_actor().id, "name")
         require(said != now_written, rules.SAME_AS_BEFORE)

@@ -25,7 +25,8 @@ from micro_projects.kernel.refusal import require_found
 
 
 def confirmed_by_roll(said: Said, now: datetime) -> int | None:
-    """Return the id of the resident whose ID number, name and phone all match and who may be sent a code, or None.
+    """Return the id of the resident whose ID number, name and phone all match and who may be sent an activation
+    code, or None.
 
     A match does not prove identity. Role holders, accounts with two-step verification and accounts whose phone
     number was just changed online go through staff.
@@ -67,7 +68,9 @@ def by_mac(mac: bytes) -> PersonRequest | None:
 
 
 def waiting(place_id: int, limit: int = rules.MOST_WAITING) -> Sequence[PersonRequest]:
-    """Return a community's pending requests, oldest first."""
+    """Return the residents' registration and correction requests that await a decision in a community, oldest
+    first.
+    """
     query = select(PersonRequest).where(
         PersonRequest.place_id == place_id, PersonRequest.decided_at.is_(None)
     )
@@ -75,7 +78,7 @@ def waiting(place_id: int, limit: int = rules.MOST_WAITING) -> Sequence[PersonRe
 
 
 def count(place_id: int) -> int:
-    """Return the number of a community's pending requests."""
+    """Return how many residents' registration and correction requests await a decision in a community."""
     query = select(func.count()).where(PersonRequest.place_id == place_id, PersonRequest.decided_at.is_(None))
     return db.session.scalar(query) or 0
 
@@ -90,13 +93,17 @@ class Counter(NamedTuple):
 
 
 def counters(paths: Sequence[str]) -> list[Counter]:
-    """Return the communities with pending requests in or below these area paths, in one query."""
+    """Return each community in or below these area paths where residents' requests await a decision, with their
+    count and the oldest one's time; one query.
+    """
     return [Counter(*row) for row in db.session.execute(*_counters(paths))] if paths else []
 
 
 @built_once
 def _counters(below: Sequence[str]) -> Select[str, str, int, datetime]:
-    """Build the query for `counters`."""
+    """Select (code, name, count, oldest time) for each community in or below these area paths where residents'
+    requests await a decision.
+    """
     return (
         select(Place.code, Place.name, func.count(), func.min(PersonRequest.asked_at))
         .join(Place, Place.id == PersonRequest.place_id)

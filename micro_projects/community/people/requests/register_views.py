@@ -123,11 +123,13 @@ def _asking(said: Newcomer, code: str) -> Any:
     ]
 
     def ask(at: datetime) -> str:
+        """File the registration request with the chosen community, and return its tracking code."""
         community = places.community(form.place.data)
         typed = {**said._asdict(), "household": form.household.data}
         return asking.ask(asking.VISITOR, community, "register", typed, at, code)
 
     def page(refused: Refused | None) -> str:
+        """Render the registration's address form, with the error if it was refused."""
         only = every[0] if len(every) == 1 else None
         return render_template(
             "community/people/requests/address.html",
@@ -140,7 +142,9 @@ def _asking(said: Newcomer, code: str) -> Any:
 
 
 def _received(code: str) -> str:
-    """Discard the pending details, store the tracking code for display, and return that page's URL."""
+    """After a registration request is filed, discard the submitted identity details, store its tracking code for
+    display, and return that page's URL.
+    """
     asked = require_found(requests.by_mac(codes.mac(code)), rules.NO_REQUEST)
     pending_files.drop(session.pop(SAID))
     shown = [db.session.get_one(Place, asked.place_id).name, base32.grouped(code, GROUP).replace("-", " ")]

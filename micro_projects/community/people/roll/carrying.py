@@ -47,7 +47,9 @@ def purpose(place: Place) -> str:
 
 
 def may_bring(by: Actor, renewal: Renewal) -> bool:
-    """Return whether `by` may remove residents from every other roll that the import would transfer people from."""
+    """Return whether `by` may remove residents from the rolls of all other communities that a roll import would
+    transfer people from.
+    """
     places = {there.place.id: there.place for _line, there in renewal.arrivals}
     return all(may(by, "people.remove_from_roll", one.id, one.path) for one in places.values())
 
@@ -72,7 +74,10 @@ def carry_on(app: Flask) -> int:
 
 
 def _one(one: RollImport, place: Place, by: Actor | None, chain: Chain) -> None:
-    """Run or resume one import. If its file or confirming user is missing, end it as aborted."""
+    """Run or resume one background roll import.
+
+    If its file or confirming user is missing, or it is refused, end it as failed.
+    """
     if not one.file or by is None:
         return chain.end(ROLL_BROKEN_OFF.code)
     file, leave, shown, in_force = one.file, one.leave, one.shown, one.in_force

@@ -41,13 +41,16 @@ T = TypeVar("T")
 
 
 def is_large(found: Renewal) -> bool:
-    """Return whether an import has too many changes for one transaction."""
+    """Return whether a roll import has too many changes (over 1,000) for one transaction."""
     said = found.comparison
     return len(said.new) + len(said.gone) + len(said.changed) + len(said.older) > AT_ONCE
 
 
 def begin(by: Actor, place: Place, now: datetime, **agreed: object) -> RollImport:
-    """Create and return the record of a large import. Raises `Refused` if the community already has one running."""
+    """Create and return the progress record of a large roll import; `agreed` holds its further columns.
+
+    Raises `Refused` if the community already has one running.
+    """
     require(under_way(place.id) is None, UNDER_WAY)
     one = RollImport(
         code=secrets.token_urlsafe(9),
@@ -63,13 +66,13 @@ def begin(by: Actor, place: Place, now: datetime, **agreed: object) -> RollImpor
 
 
 def under_way(place_id: int) -> RollImport | None:
-    """Return a community's running import, or None."""
+    """Return a community's running roll import, or None."""
     query = select(RollImport).where(RollImport.place_id == place_id, RollImport.ended_at.is_(None))
     return db.session.scalars(query).first()
 
 
 def named(place_id: int, code: str) -> RollImport | None:
-    """Return a community's import by code, or None."""
+    """Return a community's background roll import by code, or None."""
     return db.session.scalar(
         select(RollImport).where(RollImport.place_id == place_id, RollImport.code == code)
     )
@@ -92,9 +95,10 @@ class Chain:
 
     @contextmanager
     def _act(self) -> Iterator[tuple[RollImport, datetime]]:
-        """Open a write transaction and yield the import and time, renewing the claim.
+        """Open a write transaction for one step of a large roll import and yield (import record, time), renewing
+        this process's claim.
 
-        Raises `Refused` if the claim was lost.
+        Creates the record on first use. Raises `Refused` if the claim was lost.
         """
         with begin_write() as now:
             if self.key is None:
@@ -105,7 +109,7 @@ class Chain:
             yield one, now
 
     def take(self) -> bool:
-        """Claim the import for this process; return False if it has ended or another live process has it."""
+        """Claim the roll import for this process; return False if it has ended or another live process has it."""
         with begin_write() as now:
             one = db.session.get_one(RollImport, self.key)
             free = one.ended_at is None and (not one.worker or one.seen_at < now - ALONE)
@@ -114,8 +118,8 @@ class Chain:
         return free
 
     def write_ahead(self, found: Renewal, *, leave: bool, arrivals: bool) -> Ready:
-        """Stage all new residents as inactive entries, skipping those already staged, and return the data for
-        activating them.
+        """Insert a large roll import's new residents as inactive entries, in many short transactions, skipping
+        those already inserted; return the data for activating them.
         """
         every = sealing.coming(found, arrivals)
         with self._act() as (one, _now):
@@ -144,7 +148,7 @@ class Chain:
         return Ready(found, light, (), leave, ahead)
 
     def _written(self, ahead: Ahead) -> set[int | None]:
-        """Return the ids of the people whose entries are already staged."""
+        """Return the ids of the people whom this roll import has already inserted as inactive entries."""
         query = select(RollEntry.person_id).where(
             RollEntry.place_id == self.place.id,
             RollEntry.id >= ahead.first_entry,
@@ -153,7 +157,9 @@ class Chain:
         return set(db.session.scalars(query))
 
     def _leave_out(self, persons: set[int | None], ahead: Ahead) -> None:
-        """Abandon the staged entries of people who were added to a roll in the meantime."""
+        """Abandon the inactive entries that this roll import inserted for `persons`, who were added to a roll in
+        the meantime.
+        """
         for lot in _lots([*persons]):
             with self._act():
                 waiting = RollEntry.person_id.in_(lot) & (RollEntry.removed_reason == ahead.mark)
@@ -161,15 +167,18 @@ class Chain:
                     entry.removed_reason = LEFT
 
     def switched(self) -> None:
-        """Record that the staged entries are active. Call inside the transaction that activates them."""
+        """Record that a large roll import's new entries are now active.
+
+        Call inside the transaction that activates them; raises `Refused` if another process took over.
+        """
         one = db.session.get_one(RollImport, self.key)
         require(one.worker == self.worker and one.ended_at is None, TAKEN_OVER)
         db.session.flush()
         one.in_force = seen.get_last_audit_id()
 
     def follow(self, found: Renewal) -> None:
-        """Apply the changes to existing residents in batches, skipping those edited by hand since, and end the
-        import.
+        """Finish a large roll import: apply its changes to existing residents in batches, skipping those edited by
+        hand since, and mark it as ended.
         """
         bulk.grown(RollEntry)
         for lot in _lots(clues.left_behind()):
@@ -187,7 +196,7 @@ class Chain:
         self.end()
 
     def end(self, why: str = "") -> None:
-        """Mark the import as ended if this process holds it; `why` is the refusal code if it failed."""
+        """Mark the roll import as ended if this process holds it; `why` is the refusal code if it failed."""
         if self.key is not None:
             with begin_write() as now:
                 one = db.session.get_one(RollImport, self.key)

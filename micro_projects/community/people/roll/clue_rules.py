@@ -123,7 +123,9 @@ class Way:
 
 
 def ways(word: str) -> list[Way]:
-    """Return the possible interpretations of a search word; empty if it is too short."""
+    """Return the ways to read one word of a roll search (name, initials, digits of a number, household), each with
+    its search keys; empty if it is too short.
+    """
     typed = plain(word)
     found = list(_as_digits(typed)) if typed[:-1].isdigit() and typed[-1] in "0123456789X" else []
     if any(c.isdigit() for c in typed):

@@ -21,12 +21,14 @@ OPENED = ("name", "phone", "national_id")
 
 
 def mark(place_id: int, clue: str) -> int:
-    """Return a clue's 64-bit keyed hash, which differs between communities."""
+    """Return the 64-bit keyed hash (blind index) of a roll search key such as ``tail:7224``; it differs between
+    communities.
+    """
     return int.from_bytes(queries.vault().index(f"clue:{place_id}", clue)[:8], "big", signed=True)
 
 
 def marks(place_id: int, known: Known) -> list[int]:
-    """Return the hashes of all of a resident's clues."""
+    """Return the keyed hashes (blind indexes) of all of a resident's partial-search keys."""
     return [mark(place_id, clue) for clue in clue_rules.clues(known)]
 
 
@@ -58,7 +60,9 @@ class Prepared(NamedTuple):
 
 
 def prepare(entries: Sequence[RollEntry]) -> Prepared:
-    """Compute the clue rows for these roll entries from their current details, in two queries."""
+    """Compute the blind index rows for partial search from these roll entries' current details, without storing
+    them; two queries.
+    """
     since = seen.get_last_audit_id()
     secrets = opened([entry.person_id for entry in entries])
     rows = [
@@ -70,20 +74,22 @@ def prepare(entries: Sequence[RollEntry]) -> Prepared:
 
 
 def put(ready: Prepared) -> None:
-    """Replace the entries' clues with the prepared ones and mark the entries as indexed."""
+    """Replace roll entries' partial-search blind indexes with the prepared ones, and mark the entries as indexed."""
     forget(ready.ids)
     bulk.insert_rows(RollClue, "place_id mark entry_id", ready.rows)
     db.session.execute(update(RollEntry).where(RollEntry.id.in_(ready.ids)).values(has_clues=True))
 
 
 def forget(entry_ids: Sequence[int]) -> None:
-    """Delete these roll entries' clues, removing them from partial search."""
+    """Delete these roll entries' blind indexes, removing them from partial search."""
     for start in range(0, len(entry_ids), 500):
         db.session.execute(delete(RollClue).where(RollClue.entry_id.in_(entry_ids[start : start + 500])))
 
 
 def leading_to(place_id: int, clues: Iterable[str], most: int) -> dict[str, set[int]]:
-    """Return the matching roll entry ids for each clue, reading at most `most` rows in one query."""
+    """Return the ids of a community's roll entries that match each partial-search key, reading at most `most` rows
+    in one query.
+    """
     by_mark = {mark(place_id, clue): clue for clue in clues}
     query = select(RollClue.mark, RollClue.entry_id).where(
         RollClue.place_id == place_id, RollClue.mark.in_(by_mark)
@@ -95,6 +101,8 @@ def leading_to(place_id: int, clues: Iterable[str], most: int) -> dict[str, set[
 
 
 def left_behind() -> Sequence[int]:
-    """Return the ids of removed roll entries that still have clues, as they briefly do during a large import."""
+    """Return the ids of removed roll entries that still have search indexes, as they briefly do during a large
+    import.
+    """
     left = select(RollEntry.id).where(RollEntry.removed_at.is_not(None), RollEntry.has_clues.is_(True))
     return db.session.scalars(left.where(exists().where(RollClue.entry_id == RollEntry.id))).all()

@@ -81,7 +81,9 @@ class Renewal:
     """The keys of `persons` that were matched only by name and phone."""
 
     def guesses(self) -> list[Note]:
-        """Return a warning for each new line matched to an existing person only by name and phone."""
+        """Return a warning for each new line of the imported roll that was matched to an existing person only by
+        name and phone.
+        """
         lines = (one.line for one in self.comparison.new if one.number in self.numberless)
         return [Note(BY_PHONE, {"line": one.line, "name": one.name}) for one in lines]
 
@@ -108,7 +110,8 @@ class Renewal:
 
 
 def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) -> Renewal:
-    """Compare the lines that `by` imports with a community's roll.
+    """Compare the lines that `by` imports with a community's roll, and return the changes (new, gone, changed)
+    without writing anything.
 
     Six queries, plus a few per 500 new or changed residents.
     """
@@ -147,7 +150,9 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
 def _numberless(
     found: Comparison, persons: Mapping[bytes, int], on_roll: Sequence[Standing]
 ) -> dict[bytes, int]:
-    """Return person ids, by the file's ID number hash, for new lines that uniquely match someone by name and phone."""
+    """Return person ids, by the file's ID number hash, for new lines of an imported roll that uniquely match
+    someone by name and phone.
+    """
     fitting = by_phone([None if one.number in persons else one.line for one in found.new])
     meant = Counter([*fitting, *(one.person_id for one in on_roll)])
     return {
@@ -171,8 +176,8 @@ def _without_phone(one: Brought) -> Brought:
 def _in_office(
     by: Actor, place: Place, found: Comparison, persons: Mapping[bytes, int]
 ) -> dict[Brought, Brought]:
-    """Map each line that would change the ID or phone number of a role holder whom `by` may not help to a version
-    without that change.
+    """Map each line of an imported roll that would change the ID or phone number of a role holder beyond the
+    authority of `by` to a version without that change.
     """
     stay = {one.was.person_id: one for one in found.changed if one.what & {NUMBER, PHONE}}
     come = {

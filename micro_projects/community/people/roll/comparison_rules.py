@@ -72,11 +72,15 @@ class Comparison:
 
     @property
     def corrected(self) -> list[Changed]:
-        """Return the changes that involve more than a move."""
+        """Return the residents whose name, ID number or phone differs in the imported roll, leaving out those who
+        only moved.
+        """
         return [one for one in self.changed if one.what != {MOVED}]
 
     def of(self, what: str) -> list[Changed]:
-        """Return the changes that include `what` (`NAME`, `NUMBER`, `PHONE` or `MOVED`)."""
+        """Return the residents whose change in the imported roll includes `what` (`NAME`, `NUMBER`, `PHONE` or
+        `MOVED`).
+        """
         return [one for one in self.changed if what in one.what]
 
 
@@ -110,7 +114,7 @@ _Pairs = list[tuple[Standing, Brought]]
 def _by_number(
     brought: Sequence[Brought], standing: Sequence[Standing]
 ) -> tuple[_Pairs, list[Brought], list[Standing]]:
-    """Pair lines and residents by ID number; return the pairs and both remainders."""
+    """Pair imported lines and current residents by ID number; return (pairs, unmatched lines, unmatched residents)."""
     there = {one.number: one for one in standing if one.number}
     pairs = [(there[one.number], one) for one in brought if one.number in there]
     met = {was.entry_id for was, _ in pairs}
@@ -121,8 +125,8 @@ def _by_number(
 def _by_name(
     new: Sequence[Brought], left: Sequence[Standing], fits: Callable[[Standing, Brought], bool]
 ) -> tuple[_Pairs, list[Brought], list[Standing]]:
-    """Pair lines with residents of the same name where `fits` gives a unique match; return the pairs and both
-    remainders.
+    """Pair imported lines with residents of the same name where `fits` gives a unique match; return (pairs,
+    unmatched lines, unmatched residents).
     """
     if not left:
         return [], [*new], []
@@ -188,7 +192,9 @@ def _true(*told: tuple[str, bool]) -> Iterable[str]:
 
 
 def _grew(was: Standing, now: Brought) -> bool:
-    """Return whether the line has a different age band, sex or partial ID number."""
+    """Return whether an imported line gives a resident another age band, sex or partial ID number than the stored
+    one.
+    """
     line = now.line
     known = part_of(line.national_id) if now.number else ""
     return (

@@ -121,8 +121,8 @@ class Spellings:
             self._note(household, _marks(grid_id))
 
     def written(self, household: str, grid_id: int | None, home: Sequence[str] = ()) -> str:
-        """Return the existing spelling if exactly one household at a compatible location matches, else `household`,
-        and remember it.
+        """Return the roll's spelling of a household number if exactly one household at a compatible location
+        matches, else `household`, and remember it; "" for a placeholder.
         """
         if is_none(household):
             return ""
@@ -147,7 +147,9 @@ def _marks(grid_id: int | None, home: Sequence[str] = ()) -> _Marks:
 
 
 def _agree(some: _Marks, others: _Marks) -> bool:
-    """Return whether the location details `some` do not contradict `others`."""
+    """Return whether two households' location details (grid, estate, building, ...) are compatible: `some` has no
+    value that contradicts `others`.
+    """
     return not {at for at, _ in some - others} & {at for at, _ in others}
 
 
@@ -162,6 +164,9 @@ def as_on_roll(lines: Sequence[RollLine], roll: Sequence[Standing]) -> tuple[lis
         there[plain(one.name), one.household].add(one.part)
 
     def stands(line: RollLine, household: str) -> bool:
+        """Return whether the roll already has the imported line's resident (by name and partial ID number) in this
+        household.
+        """
         parts = there.get((plain(line.name), household), ())
         return any(may_be_one(part, part_of(line.national_id)) for part in parts)
 

@@ -50,7 +50,8 @@ def renew_roll(by: Actor, ready: Ready, now: datetime) -> None:
 
 
 def renew(by: Actor, ready: Ready, now: datetime) -> None:
-    """Apply a prepared import like `renew_roll`, without the permission check.
+    """Apply a prepared roll import without a permission check: remove, update and add residents, and audit it.
+    Raises `Refused` if a roll changed since the comparison.
 
     The scheduler builds the search indexes later.
     """
@@ -83,7 +84,7 @@ def _take_off(by: Actor, entries: Sequence[int], reason: str, now: datetime) -> 
 
 
 def _come_in_force(place_id: int, ahead: Ahead, now: datetime) -> None:
-    """Activate all the staged entries at once."""
+    """Activate at once all the roll entries that a large import inserted as inactive."""
     waiting = update(RollEntry).where(
         RollEntry.place_id == place_id,
         RollEntry.id >= ahead.first_entry,
@@ -150,7 +151,9 @@ def _secrets(of: Iterable[tuple[int, Newcomer | Mended]]) -> None:
 
 
 def _reseal(of: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> list[int]:
-    """Replace people's encrypted fields of the same kinds, and return the ids of those whose phone number changed."""
+    """Replace people's encrypted fields of the same kinds, cancelling activation codes sent to replaced phone
+    numbers; return the ids of those whose number changed.
+    """
     phones = {id_: secret.index for id_, one in of for secret in one.secrets if secret.kind == "phone"}
     other = ending.before_new_phones(phones, now)
     for kind in sorted({secret.kind for _id, one in of for secret in one.secrets}):
@@ -188,7 +191,8 @@ def mend(by: Actor, place_id: int, mended: Sequence[Mended], now: datetime) -> N
 
 
 def _columns(one: Mended, names: Sequence[str]) -> dict[str, Any]:
-    """Return the update parameters: the file's values, or the existing ones where it is blank.
+    """Return the UPDATE parameters for a changed roll entry: the imported values of the columns `names`, or the
+    existing ones where the file is blank.
 
     A blank household is stored as such.
     """

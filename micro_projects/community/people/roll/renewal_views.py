@@ -160,7 +160,7 @@ def confirm_roll(place: str) -> Any:
 
 
 def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> Any:
-    """Queue a large import for the background thread and redirect to its progress page."""
+    """Queue a large roll import for the background thread and redirect to its progress page."""
     said = json.dumps(read_column_choices(ROLL), ensure_ascii=False)
     leave, shown = bool(form.leave.data), form.shown.data or "-"
     with begin_write() as at:

@@ -52,7 +52,9 @@ def renew(
 
 
 def _may_mend(ready: Ready) -> bool:
-    """Return whether existing or previously known people may still need updates after a staged import is activated."""
+    """Return whether a large roll import may still have to update existing or previously known people after its new
+    entries are activated.
+    """
     found = ready.renewal
     return bool(found.comparison.changed or found.comparison.older or found.persons)
 
@@ -67,7 +69,9 @@ def _tried(
     shown: str,
     chain: Chain,
 ) -> Ready:
-    """Compare, prepare and write the import, retrying up to `TRIES` times if the roll changes meanwhile."""
+    """Compare, encrypt and write a roll import and return what was applied, retrying up to `TRIES` times if the
+    roll changes meanwhile.
+    """
     tried = 0
     while True:
         found = comparing.renewal(place, lines, by)

@@ -66,6 +66,7 @@ def add_resident_post(place: str) -> Any:
     _grids(form, community)
 
     def then(entry: RollEntry) -> str:
+        """Return the URL of the new resident's service counter page, noting whether their ID number was stored."""
         done = "added" if queries.person_with("national_id", form.national_id.data) else "without_number"
         return url_for("counter.person", place=community.code, code=entry.code, done=done)
 
@@ -129,6 +130,7 @@ def mend_resident(place: str, code: str) -> Any:
     _grids(form, community)
 
     def do(at: datetime) -> None:
+        """Apply the form's corrections to the resident's roll entry."""
         said, why = form.details(), form.why.data or ""
         resident_actions.mend_resident(get_actor(), community, entry, said, at, why=why)
 
@@ -186,6 +188,7 @@ def reset_resident_password(place: str, code: str) -> Any:
     listed = queries.listed(code, community.id)
 
     def reset(at: datetime, hashed: str) -> None:
+        """Set the resident's new password hash. Raises `Refused` if they have no account."""
         account = require_found(queries.account(listed.login or ""), rules.NO_ACCOUNT)
         actions.reset_password(get_actor(), community, account, hashed, at)
 

@@ -60,7 +60,9 @@ class Coming:
 
 
 def coming(renewal: Renewal, arrivals: bool) -> list[Coming]:
-    """Return the residents to add; those on another community's roll are included only with `arrivals`."""
+    """Return the residents that a roll import adds; those on another community's roll are included only with
+    `arrivals`.
+    """
     found = []
     for one in renewal.comparison.new:
         number = one.number or b""
@@ -72,7 +74,9 @@ def coming(renewal: Renewal, arrivals: bool) -> list[Coming]:
 
 
 def newcomers(renewal: Renewal, arrivals: bool) -> list[Newcomer]:
-    """Return the residents to add (see `coming`), encrypted and ready to insert."""
+    """Return the residents that a roll import adds, encrypted and ready to insert; those on another community's
+    roll only with `arrivals`.
+    """
     return [newcomer(one, renewal.keys.get(one.person_id or 0)) for one in coming(renewal, arrivals)]
 
 
@@ -161,8 +165,8 @@ class Ready:
 
 
 def ready(renewal: Renewal, *, leave: bool, arrivals: bool) -> Ready:
-    """Encrypt everything that an import will write.
+    """Encrypt everything that a roll import will write, and return it ready to apply.
 
-    `leave` removes absent residents; `arrivals` transfers people from other rolls.
+    `leave` removes residents who are not in the file; `arrivals` transfers people from other rolls.
     """
     return Ready(renewal, newcomers(renewal, arrivals), mended(renewal), leave)

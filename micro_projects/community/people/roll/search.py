@@ -66,7 +66,9 @@ def search(place_id: int, typed: str) -> Found:
 
 
 def several(place_id: int, typed: Sequence[str]) -> list[Found]:
-    """Run `search` for each text in `typed`, with four indexed queries in total."""
+    """Search a community's roll for each text in `typed` (full or partial ID number, phone, name or household);
+    return the results in order. Four indexed queries in total.
+    """
     whole = _whole(place_id, typed)
     asked = {line: [clue_rules.ways(word) for word in _words(line)] for line in typed if line not in whole}
     wanted = {clue for ways in asked.values() for word in ways for way in word for clue in way.clues}
@@ -106,24 +108,32 @@ def _words(typed: str) -> list[str]:
 
 
 def _meant(ways: Sequence[Sequence[Way]], led: Mapping[str, set[int]]) -> set[int]:
-    """Return the ids of the entries that match every word in at least one interpretation."""
+    """Return the ids of the roll entries that match every search word in at least one interpretation; `led` maps
+    search keys to entry ids.
+    """
     each = [{one for way in word for one in _of_way(way, led)} for word in ways]
     return set.intersection(*each) if each else set()
 
 
 def _likeliest(ids: set[int], ways: Sequence[Sequence[Way]], led: Mapping[str, set[int]]) -> list[int]:
-    """Return up to `LOOKED_AT` candidate ids, those matching the most clues first."""
+    """Return up to `LOOKED_AT` of the candidate roll entry ids, those matching the most search keys first; `led`
+    maps keys to entry ids.
+    """
     behind = [led[clue] for word in ways for way in word for clue in way.clues]
     return sorted(ids, key=lambda one: (-sum(one in some for some in behind), one))[:LOOKED_AT]
 
 
 def _of_way(way: Way, led: Mapping[str, set[int]]) -> set[int]:
-    """Return the ids of the entries that match all clues of one interpretation."""
+    """Return the ids of the roll entries that match all search keys of one interpretation of a word; `led` maps
+    keys to entry ids.
+    """
     return set.intersection(*(led[clue] for clue in way.clues))
 
 
 def _fits(entry_id: int, known: Known, ways: Sequence[Way], led: Mapping[str, set[int]]) -> bool:
-    """Return whether an entry matches any of a word's interpretations, including its test."""
+    """Return whether a roll entry matches any interpretation of a search word, both by its search keys and by its
+    decrypted details.
+    """
     return any(all(entry_id in led[clue] for clue in way.clues) and way.fits(known) for way in ways)
 
 
@@ -168,7 +178,9 @@ _Row = tuple[RollEntry, Person, str | None, str | None]
 
 
 def _rows(wanted: ColumnElement[bool]) -> dict[int, _Row]:
-    """Load the current roll entries that match `wanted`, by id, in door-to-door order."""
+    """Return (entry, person, login, grid name) by id for the current roll entries that match `wanted`, in
+    door-to-door order.
+    """
     query = (
         select(RollEntry, Person, Account.login, Place.name)
         .join(Person, Person.id == RollEntry.person_id)

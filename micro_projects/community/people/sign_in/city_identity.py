@@ -88,7 +88,9 @@ def _client() -> Any:
 
 
 def _asked(ask: Callable[[], T]) -> T:
-    """Return `ask()`, turning provider and protocol errors into `Refused` (502)."""
+    """Call the single sign-on provider through `ask` and return the result, turning provider and protocol errors
+    into `Refused` (502).
+    """
     from authlib.common.errors import AuthlibBaseError
     from joserfc.errors import JoseError
     from requests import RequestException

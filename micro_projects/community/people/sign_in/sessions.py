@@ -57,7 +57,8 @@ def load(session_id: str) -> SignedIn | None:
 
 
 def named() -> tuple[int, int] | None:
-    """Return the session's unverified (person id, epoch), for fast paths that verify them in their own transaction.
+    """Return the session cookie's unverified (person id, session version), for fast paths that verify them in their
+    own transaction.
 
     Returns None for anonymous users and for two-step sessions, whose validity depends on their roles.
     """

@@ -43,7 +43,7 @@ def fresh_secret() -> str:
 
 
 def is_secret(text: str) -> bool:
-    """Return whether submitted text has the format of a `fresh_secret`."""
+    """Return whether submitted text has the format of a TOTP secret: 32 base32 characters."""
     return len(text) == 32 and set(text) <= set("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")
 
 
@@ -71,4 +71,5 @@ def spare_codes() -> list[str]:
 
 
 def _totp(secret: str) -> TOTP:
+    """Return the TOTP generator (SHA-1, six digits, 30 seconds) for a base32 secret."""
     return TOTP(base64.b32decode(secret), 6, SHA1(), SECONDS)  # nosec B303 - what the apps reckon with
