@@ -30,7 +30,7 @@ CODES = {
 
 
 def open_accounts(stage: Stage, works: Sequence[Work]) -> None:
-    """Register the community's and contractors' bank accounts, and have finance verify the latter."""
+    """Demo step: register the community's and contractors' bank accounts, and have finance verify the latter."""
     finance = stage.by("finance")
     finance.submit(
         f"{HERE}/account",
@@ -54,7 +54,7 @@ def open_accounts(stage: Stage, works: Sequence[Work]) -> None:
 
 
 def open_contributors(stage: Stage, work: Work, name: str) -> None:
-    """Register and verify a contributor's bank account for refunds."""
+    """Demo step: register and verify a contributor's bank account for refunds."""
     page = f"/projects/{work.code}/sources/1/account"
     stage.by("worker1").submit(page, holder=name, bank="示范银行莲花支行", number=CONTRIBUTOR)
     checked = stage.by("finance").submit(f"{page}/check", "/check", heard=CONTRIBUTOR)
@@ -62,7 +62,7 @@ def open_contributors(stage: Stage, work: Work, name: str) -> None:
 
 
 def hand_over(stage: Stage) -> None:
-    """Send the released payments to the bank in one order and import the resulting statement."""
+    """Demo step: send the released payments to the bank in one order and import the resulting statement."""
     finance = stage.by("finance")
     page = finance.submit(f"{HERE}/orders/new", "/new")
     page = finance.submit(page.link("/sent"), "/sent")
@@ -71,7 +71,7 @@ def hand_over(stage: Stage) -> None:
 
 
 def bring_statement(stage: Stage, fee: Money = ZERO) -> None:
-    """Import a generated bank statement and match the lines without a payment code.
+    """Demo step: import a generated bank statement and match the lines without a payment code.
 
     A `fee` is left unmatched, to demonstrate a discrepancy.
     """
@@ -88,7 +88,10 @@ def bring_statement(stage: Stage, fee: Money = ZERO) -> None:
 
 
 def _statement(today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement]]]:
-    """Return a CSV bank statement built from the ledger, and its numbered lines that have no payment code."""
+    """Build the demo's CSV bank statement from the ledger.
+
+    Return the file and (line number, ledger movement) for each line without a payment code.
+    """
     place = places.place(COMMUNITY)
     last = next(iter(statements.statements(place.id, limit=1)), None)
     balance = last.closing if last else ZERO
@@ -107,5 +110,5 @@ def _statement(today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement
 
 
 def _row(on: date, out: Money, in_: Money, balance: Money, text: str, code: str, serial: str) -> str:
-    """Format one CSV line of the bank statement."""
+    """Format one CSV line of the demo's bank statement."""
     return f"{on},{out.plain()},{in_.plain()},{balance.plain()},,{text},{code},{serial}"

@@ -18,7 +18,7 @@ TABLET = re.compile(r"/booth/[\w-]+")
 
 
 def vote(stage: Stage, code: str, choices: list[str]) -> None:
-    """Simulate one vote by voting letter and one on a booth's tablet."""
+    """Demo step: simulate one vote by voting letter and one on a booth's tablet."""
     with stage.app.app_context():
         voters = without_account(queries.round_or_404(code).id, LETTERS + 1, after=len(READ_FIRST))
     _by_letter(stage, code, voters[:LETTERS], choices)
@@ -26,7 +26,7 @@ def vote(stage: Stage, code: str, choices: list[str]) -> None:
 
 
 def _by_letter(stage: Stage, code: str, voters: list[tuple[str, str]], choices: list[str]) -> None:
-    """Print voting letters for `voters` and cast a vote with the first code."""
+    """Demo step: print voting letters for `voters` and cast a vote with the first code."""
     worker, here = stage.by("worker1"), f"/rounds/{code}/letters"
     printed = []
     for household, entry in voters:
@@ -39,7 +39,7 @@ def _by_letter(stage: Stage, code: str, voters: list[tuple[str, str]], choices: 
 
 
 def _at_booth(stage: Stage, code: str, voter: tuple[str, str], choices: list[str]) -> None:
-    """Open a booth, check the voter in and cast their vote with the one-time code."""
+    """Demo step: open a booth, check the voter in and cast their vote with the one-time code."""
     worker, local = stage.by("worker1"), stage.clock.at.astimezone(ZONE)
     shift = worker.submit(
         f"/rounds/{code}/booths",
@@ -63,6 +63,6 @@ def _read(shape: re.Pattern[str], page: Page) -> str:
 
 
 def _cast(visitor: Visitor, ballot: Page, choices: list[str]) -> None:
-    """Select `choices` on the ballot page, confirm and check that the vote was recorded."""
+    """Demo step: select `choices` on the ballot page, confirm and check that the vote was recorded."""
     page = visitor.send(visitor.send(ballot, "/ballot", choices=choices), "/cast")
     assert page.heading == "您的选票已记录", page.text

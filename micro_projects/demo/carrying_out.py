@@ -15,7 +15,7 @@ LESSON = "开工前先和住在旁边的人说好时间，少了很多抱怨。"
 
 
 def build(stage: Stage, codes: Sequence[str]) -> None:
-    """Draw supervisors, award and sign contracts, and start work on the projects (X1–X5)."""
+    """Demo step: draw supervisors, award and sign contracts, and start work on the projects (X1–X5)."""
     works = [executing.known(stage, code) for code in codes]
     executing.draw_supervisors(stage, works)
     executing.procure(stage, works)
@@ -23,7 +23,7 @@ def build(stage: Stage, codes: Sequence[str]) -> None:
 
 
 def hand_over(stage: Stage, codes: Sequence[str]) -> None:
-    """Complete, accept and settle the projects (X5–X9)."""
+    """Demo step: complete, accept and settle the projects (X5–X9)."""
     works = [recalled(stage, code) for code in codes]
     stage.pass_days(15)
     for number in (1, 2):
@@ -37,7 +37,7 @@ def hand_over(stage: Stage, codes: Sequence[str]) -> None:
 
 
 def look_back(stage: Stage, codes: Sequence[str], lessons: dict[str, str], year: int) -> None:
-    """Evaluate the projects and wait for the cycle to end (X10, C3)."""
+    """Demo step: evaluate the projects and wait for the cycle to end (X10, C3)."""
     works = [recalled(stage, code) for code in codes]
     evaluating.evaluate(stage, works, {code: lessons[code] or LESSON for code in codes})
     stage.until(lambda: has_ended(stage, year), 60, "the cycle ends")

@@ -26,15 +26,19 @@ class Cast:
 
     @property
     def number(self) -> str:
-        """The marker that distinguishes this community's document numbers; empty for the first community."""
+        """The marker that distinguishes this demo community's document numbers; empty for the first community."""
         return self.numbers.removeprefix(LIANHUA.numbers)
 
     def login(self, part: str) -> str:
-        """Return the login that plays the script role `part` in this community."""
+        """Return the login of the demo account that plays the generic role name `part` (such as ``worker1``) in
+        this community.
+        """
         return part if not part or part in _ABOVE else f"{self.mark}{part}"
 
     def identity(self, number: int) -> str:
-        """Return the identity number of the person at zero-based position `number` on the roll."""
+        """Return the fictional identity number of the person at zero-based position `number` on this demo
+        community's roll.
+        """
         return f"{self.numbers}{number:0{12 - len(self.numbers)}d}"
 
 

@@ -15,7 +15,7 @@ SECRETLY = ("yes",) * 10 + ("no",) * 3
 
 
 def debate(stage: Stage, code: str) -> None:
-    """Take the open agenda item through a motion, an amendment and a secret vote."""
+    """Demo step: take the open agenda item through a motion, an amendment and a secret vote."""
     _move(stage, code, "council02", MOVED, "main")
     _press(stage, code, "council03", "/second")
     _move(stage, code, "council04", AMENDED, "amendment")
@@ -33,12 +33,12 @@ def debate(stage: Stage, code: str) -> None:
 
 
 def _move(stage: Stage, code: str, login: str, text: str, kind: str) -> None:
-    """Submit a motion or amendment as the council member `login`."""
+    """Demo step: submit a motion or amendment as the council member `login`."""
     stage.by(login).submit(f"/sessions/{code}/seat", "/motions", text=text, kind=kind)
 
 
 def _press(stage: Stage, code: str, login: str, ending: str) -> None:
-    """Submit, as a council member, the first motion form whose URL ends with `ending`."""
+    """Demo step: submit, as a council member, the first motion form whose URL ends with `ending`."""
     member = stage.by(login)
     page = member.get(f"/sessions/{code}/seat")
     action = first(page, f"/sessions/{code}/motions/", ending)

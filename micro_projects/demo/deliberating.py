@@ -10,7 +10,7 @@ from micro_projects.proposals.conditions.rules import ASPECTS
 
 
 def discuss(stage: Stage, code: str) -> None:
-    """Post comments on a proposal, with a reply, a revision and an answered question."""
+    """Demo step: post comments on a proposal, with a reply, a revision and an answered question."""
     path = f"/proposals/{code}/discussion"
     page = stage.by("resident21").submit(
         path, "/comments", stance="for", text="我母亲就住三号楼，坐轮椅，每次出门都要两个人抬。支持。"
@@ -36,7 +36,7 @@ def discuss(stage: Stage, code: str) -> None:
 
 
 def amend(stage: Stage, code: str, author: str) -> None:
-    """Amend a proposal's text as its author."""
+    """Demo step: amend a proposal's text as its author."""
     page = stage.by(author).get(f"/proposals/{code}/amend")
     form = page.form("/amend", frozenset({"wish"}))
     better = f"{form.values['wish']}灯具用暖光，避免直射低层住户窗户。"
@@ -45,7 +45,7 @@ def amend(stage: Stage, code: str, author: str) -> None:
 
 
 def opine(stage: Stage, code: str, price: int, counted: tuple[str, str, int] = ("材料", "批", 1)) -> None:
-    """Submit favourable feasibility, price and legality opinions on a proposal."""
+    """Demo step: submit favourable feasibility, price and legality opinions on a proposal."""
     officer = stage.by("officer")
     officer.submit(
         f"/proposals/{code}/opinion/feasibility", favourable="yes", explanation="到现场看过，做法可行。"
@@ -82,7 +82,7 @@ RISKS = {
 
 
 def meet_conditions(stage: Stage, code: str) -> None:
-    """Record a proposal's risk assessment, owner's consent and maintenance commitment (P10)."""
+    """Demo step: record a proposal's risk assessment, owner's consent and maintenance commitment (P10)."""
     worker = stage.by("worker1")
     aspects = {f"{name}-likelihood": "0" for name in ASPECTS}
     for name, (likely, bad, *words) in RISKS.items():

@@ -39,7 +39,9 @@ def play_last_year(stage: Stage, present: datetime) -> None:
 
 
 def play_this_year(stage: Stage, present: datetime) -> None:
-    """Simulate the three communities' current cycles in parallel, each up to its stage."""
+    """Simulate the current cycles of the three demo communities in parallel, leaving one collecting proposals, one
+    in a council session and one voting.
+    """
     stories = ((LIANHUA, _proposing), (MEILIN, _sitting), (GUIYUAN, _voting))
     side_by_side.play(stage, [(cast, _began(cast, present), story) for cast, story in stories])
 
@@ -58,14 +60,14 @@ def morning(at: datetime) -> datetime:
 
 
 def _proposing(stage: Stage) -> None:
-    """Simulate a community up to the proposal stage, with its lists and an open service request."""
+    """Demo step: simulate a community up to the proposal stage, with its lists and an open service request."""
     listing.publish(stage)
     Year(stage, stage.clock.at.astimezone(ZONE).year).play_proposing()
     neighbours.wonder(stage)
 
 
 def _sitting(stage: Stage) -> None:
-    """Simulate a community up to a council session in progress."""
+    """Demo step: simulate a community up to a council session in progress."""
     year = Year(stage, stage.clock.at.astimezone(ZONE).year)
     year.open_cycle()
     year.propose(MEILIN_IDEAS)
@@ -74,7 +76,7 @@ def _sitting(stage: Stage) -> None:
 
 
 def _voting(stage: Stage) -> None:
-    """Simulate a community up to an open vote with some ballots cast."""
+    """Demo step: simulate a community up to an open vote with some ballots cast."""
     year = Year(stage, stage.clock.at.astimezone(ZONE).year)
     year.open_cycle()
     year.propose(GUIYUAN_IDEAS)

@@ -20,7 +20,9 @@ ANSWERS = 12
 
 
 def evaluate(stage: Stage, works: Sequence[Work], lessons: Mapping[str, str]) -> None:
-    """Draw respondents, collect evaluations over three channels, wait for the projects to close and record lessons."""
+    """Demo step: draw respondents, collect evaluations over three channels, wait for the projects to close and
+    record lessons.
+    """
     draw(stage, works)
     stage.until(lambda: state(stage, works[-1].code) == "evaluating", 60, "residents are asked")
     for n, work in enumerate(works):
@@ -44,7 +46,7 @@ def evaluate(stage: Stage, works: Sequence[Work], lessons: Mapping[str, str]) ->
 
 
 def draw(stage: Stage, works: Sequence[Work]) -> None:
-    """Enter the public numbers for the random draws of the projects' evaluators."""
+    """Demo step: enter the public numbers for the random draws of the projects' evaluators."""
     stage.until(lambda: len(_lots(stage, works)) >= len(works), 60, "the lots are prepared")
     while lots := _lots(stage, works):
         stage.go(max(stage.clock.at, lots[0].number_due_at + timedelta(hours=12)))
@@ -77,7 +79,7 @@ def _drawn(stage: Stage, code: str) -> list[str]:
 
 
 def _by_telephone(stage: Stage, base: str) -> None:
-    """Record two evaluations collected by telephone."""
+    """Demo step: record two evaluations collected by telephone."""
     page = stage.by("worker1").submit(f"{base}/evaluation/asked", "/call")
     for _ in range(2):
         page = stage.by("worker1").send(page, "/note", solved="yes", satisfaction="4")
@@ -85,7 +87,7 @@ def _by_telephone(stage: Stage, base: str) -> None:
 
 
 def _on_paper(stage: Stage, code: str) -> None:
-    """Enter one paper evaluation questionnaire."""
+    """Demo step: enter one paper evaluation questionnaire."""
     with stage.app.app_context():
         made = queries.newest(projects.project(code).id)
         assert made is not None

@@ -64,7 +64,7 @@ class Work:
 
 
 def known(stage: Stage, code: str) -> Work:
-    """Return a new `Work` record for the project of an approved proposal, and report step X1."""
+    """Return the demo script's record of a newly approved project, and print a progress line for it (X1)."""
     with stage.app.app_context():
         project = projects.project(code)
         stage.step("X1", f"立项并预留资金 {project.approved}", f"/projects/{code}")
@@ -72,7 +72,7 @@ def known(stage: Stage, code: str) -> Work:
 
 
 def register(stage: Stage) -> None:
-    """Register the contractors and declare a council member's interest in one of them."""
+    """Demo step: register the contractors and declare a council member's interest in one of them."""
     for login, (name, credit_code, address, phone, owner) in FIRMS.items():
         stage.by(login).submit(
             "/contractor", name=name, credit_code=credit_code, address=address, phone=phone, owner=owner
@@ -88,7 +88,7 @@ def register(stage: Stage) -> None:
 
 
 def draw_supervisors(stage: Stage, works: Sequence[Work]) -> None:
-    """Have residents volunteer and draw each project's supervisors (X2)."""
+    """Demo step: have residents volunteer and draw each project's supervisors (X2)."""
     for n, work in enumerate(works):
         for k in range(4):
             login = VOLUNTEERS[(n + 2 * k) % len(VOLUNTEERS)]
@@ -124,7 +124,7 @@ def supervisors(stage: Stage, code: str) -> list[str]:
 
 
 def procure(stage: Stage, works: Sequence[Work]) -> None:
-    """Invite bids, award each project and complete the award notices (X3)."""
+    """Demo step: invite bids, award each project and complete the award notices (X3)."""
     invite(stage, works)
     for work in works:
         award(stage, work)
@@ -132,7 +132,7 @@ def procure(stage: Stage, works: Sequence[Work]) -> None:
 
 
 def invite(stage: Stage, works: Sequence[Work]) -> None:
-    """Invite bids, submit three sealed bids per project and advance to the opening time."""
+    """Demo step: invite bids, submit three sealed bids per project and advance to the opening time."""
     opens = max(stage.clock.at + timedelta(days=5), *(_earliest(stage, work.code) for work in works))
     for work, quoted in zip(works, cycle(QUOTED), strict=False):
         stage.by("officer").submit(
@@ -159,7 +159,7 @@ def _earliest(stage: Stage, code: str) -> datetime:
 
 
 def award(stage: Stage, work: Work) -> None:
-    """Open a project's bids and award it to the lowest bidder."""
+    """Demo step: open a project's bids and award it to the lowest bidder."""
     stage.by("worker1").submit(f"/projects/{work.code}/procurement", "/procurement/open")
     page = stage.by("officer").get(f"/projects/{work.code}/award")
     firm = page.form("/award", frozenset({"contractor"})).choices["contractor"][0]
@@ -180,7 +180,7 @@ def awarded(stage: Stage, code: str) -> tuple[str, Money]:
 
 
 def contract(stage: Stage, works: Sequence[Work]) -> None:
-    """Sign each project's contract, start work and pay the advance (X4)."""
+    """Demo step: sign each project's contract, start work and pay the advance (X4)."""
     today = stage.clock.at.astimezone(ZONE).date()
     for n, work in enumerate(works, 1):
         work.advance = Money(work.contract.fen * 20 // 100 // 100 * 100)
@@ -218,7 +218,9 @@ def contract(stage: Stage, works: Sequence[Work]) -> None:
 
 @accept_single_claim
 def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelta = PAUSE) -> None:
-    """Request, verify and release each (project, purpose, amount) payment as three different people (X7)."""
+    """Demo step: request, verify and release each (project, purpose, amount) payment as three different people,
+    advancing the clock by `pause` between them (X7).
+    """
     paths = []
     for work, what, amount in claims:
         work.payments += 1
@@ -241,7 +243,7 @@ def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelt
 
 
 def milestone(stage: Stage, work: Work, number: int) -> None:
-    """Deliver, inspect and verify milestone `number` of a project (X5)."""
+    """Demo step: deliver, inspect and verify milestone `number` of a project (X5)."""
     path = f"/projects/{work.code}/milestones/{number}"
     stage.by(work.contractor).submit(
         f"{path}/files",
@@ -263,7 +265,7 @@ def milestone(stage: Stage, work: Work, number: int) -> None:
 
 
 def vary(stage: Stage, work: Work) -> None:
-    """Take a 12% cost variation through the council, the officer and its notice (X6)."""
+    """Demo step: take a 12% cost variation through the council, the officer and its notice (X6)."""
     more = Money(work.contract.fen * 12 // 100 // 100 * 100)
     page = stage.by("worker1").get(f"/projects/{work.code}/vary")
     last = page.form("/vary", frozenset({"milestone"})).choices["milestone"][-1]
@@ -284,7 +286,10 @@ def vary(stage: Stage, work: Work) -> None:
 
 
 def accept(stage: Stage, works: Sequence[Work], *, rectified: Work | None) -> None:
-    """Take the projects through acceptance and their last payment (X8). The `rectified` one first fails an item."""
+    """Demo step: take the projects through acceptance and their last payment (X8).
+
+    The `rectified` one first fails an item.
+    """
     for work in works:
         _request_acceptance(stage, work)
         _look(stage, work, fault=work is rectified)
@@ -303,7 +308,9 @@ def accept(stage: Stage, works: Sequence[Work], *, rectified: Work | None) -> No
 
 
 def _look(stage: Stage, work: Work, *, fault: bool) -> None:
-    """Inspect all acceptance items; with `fault`, fail the first, have it rectified and inspect it again."""
+    """Demo step: inspect all acceptance items; with `fault`, fail the first, have it rectified and inspect it
+    again.
+    """
     supervisor, path = stage.by(work.supervisors[0]), f"/projects/{work.code}/acceptance"
     listed = supervisor.get(f"{path}/cosign")
     items = sorted(listed.form("/cosign").choices, key=lambda name: int(name.removeprefix("item")))
@@ -333,7 +340,7 @@ def _look(stage: Stage, work: Work, *, fault: bool) -> None:
 
 
 def _say_how_it_is(stage: Stage, work: Work) -> None:
-    """Post two residents' feedback on a finished project and a worker's answer."""
+    """Demo step: post two residents' feedback on a finished project and a worker's answer."""
     path = f"/projects/{work.code}/acceptance"
     stage.by("resident12").submit(path, "/impressions", text="老人扶着走稳多了。")
     page = stage.by("resident23").submit(path, "/impressions", text="晚上看不清台阶边。", fault="y")
@@ -346,7 +353,7 @@ def _say_how_it_is(stage: Stage, work: Work) -> None:
 
 
 def _request_acceptance(stage: Stage, work: Work) -> None:
-    """Request acceptance as the contractor, with before and after photos."""
+    """Demo step: request acceptance as the contractor, with before and after photos."""
     stage.by(work.contractor).submit(
         f"/projects/{work.code}/acceptance/request",
         files={
@@ -360,7 +367,7 @@ def _request_acceptance(stage: Stage, work: Work) -> None:
 
 
 def settle(stage: Stage, works: Sequence[Work]) -> None:
-    """Agree and settle each project's final account (X9)."""
+    """Demo step: agree and settle each project's final account (X9)."""
     for work in works:
         stage.by(work.contractor).submit(f"/projects/{work.code}/account/agree", "/agree")
         page = stage.by("finance").submit(
@@ -370,7 +377,7 @@ def settle(stage: Stage, works: Sequence[Work]) -> None:
 
 
 def release_retention(stage: Stage, code: str) -> None:
-    """Advance to the end of a project's warranty and pay out its retention (X11)."""
+    """Demo step: advance to the end of a project's warranty and pay out its retention (X11)."""
     with stage.app.app_context():
         project = projects.project(code)
         until, retention = project.retention_until, ledger.balance(project.id, "retention")

@@ -135,9 +135,8 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
 
 
 def _begin(settings: Settings) -> Path:
-    """Create and return the in-progress marker, and set aside old demo log keys.
-
-    Raises `WrongSetting` if they may be real keys.
+    """Before the demo is filled, create a marker file that says so and move old log signing keys aside; return the
+    marker's path. Raises `WrongSetting` if the keys may belong to a real installation.
     """
     mark: Path = settings.home / BEGUN
     in_use = settings.shared or (settings.home / SERVED).exists()

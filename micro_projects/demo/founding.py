@@ -90,7 +90,7 @@ class Founded:
     other: int
 
     def actor(self, login: str, now: datetime) -> Actor:
-        """Return the actor for `login`, with the roles in force at `now`."""
+        """Return the `Actor` (the person with their roles at `now`) for a demo account's login."""
         return _actor(login, now)
 
     def place(self) -> Place:
@@ -99,7 +99,9 @@ class Founded:
 
 
 def found(now: datetime, password_hash: str) -> Founded:
-    """Create the demo district in the caller's transaction. Every account gets `password_hash`."""
+    """Create the demo district's areas, map, calendar, rolls, accounts and public log in the caller's transaction,
+    and return the area ids. Every account gets `password_hash`.
+    """
     made = {place.code: place for place in first_day.add_places(CLOCK_ACTOR, _PLACES, {}, now).values()}
     district, subdistrict, community, other = (made[code] for code in ("QH", "FT", COMMUNITY, OTHER))
     grids = [place for place in made.values() if place.level == "grid"]
@@ -127,7 +129,7 @@ def found_another(of: Cast, now: datetime, password_hash: str) -> None:
 
 
 def _actor(login: str, now: datetime) -> Actor:
-    """Return the actor for an existing login."""
+    """Return the `Actor` (the person with their roles at `now`) for a demo account's login."""
     account = people_queries.account(login)
     assert account is not None, login
     actor = people_queries.actor(account.person_id, now)
@@ -143,7 +145,7 @@ def again() -> Founded:
 def _offices(
     offices: Sequence[tuple[str, str, str]], first_name: int, now: datetime, password_hash: str
 ) -> None:
-    """Create a person, account and role holding for each (login, role, area code)."""
+    """Demo setup: create a person, account and role holding for each (login, role, area code)."""
     named = dict(zip([login for login, _, _ in offices], names(len(offices), first_name), strict=True))
     since = now.astimezone(ZONE).date().replace(month=1, day=1)
     for login, role, place_code in offices:
@@ -160,7 +162,7 @@ _BANDS = ("35_49", "50_64", "18_34", "65_up", "35_49", None)
 
 
 def _roll(of: Cast, community: Place, grids: Sequence[Place], now: datetime, password_hash: str) -> None:
-    """Create a community's roll, with accounts for the scripted residents and council members."""
+    """Demo setup: create a community's roll, with accounts for the scripted residents and council members."""
     logins = [f"resident{n:02d}" for n in range(1, RESIDENTS + 1)]
     logins += [f"council{n:02d}" for n in range(1, COUNCIL + 1)]
     since = now.astimezone(ZONE).date().replace(month=1, day=1)
@@ -191,7 +193,9 @@ def _roll(of: Cast, community: Place, grids: Sequence[Place], now: datetime, pas
 def _council_member(
     admin: Actor, community: Place, grids: Sequence[Place], n: int, person_id: int, since: date, now: datetime
 ) -> None:
-    """Create council seat `n`, appoint the person and declare their interests (except for the last member)."""
+    """Demo setup: create council seat `n`, appoint the person and declare their interests (except for the last
+    member).
+    """
     kind, name, chosen, interest, text = _SEATS[n % len(_SEATS)]
     grid = grids[int(name[1]) - 1] if kind == "grid" else None
     seat = seat_actions.add_seat(admin, community, n + 1, kind, name, grid, since, now)
@@ -204,7 +208,7 @@ def _council_member(
 
 
 def _roll_of_other(other: Place, now: datetime, password_hash: str) -> None:
-    """Create the second community's roll of ten residents, two with accounts."""
+    """Demo setup: create the second community's roll of ten residents, two with accounts."""
     for n, name in enumerate(names(10, 700), 1):
         person = people_actions.add_person(CLOCK_ACTOR, name, now, national_id=f"DEMO9{n:07d}")
         people_actions.enrol(other.id, None, person.id, f"{n:04d}", now)

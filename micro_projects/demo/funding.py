@@ -7,14 +7,14 @@ from micro_projects.demo.stage import Stage
 
 
 def top_up(stage: Stage, base: str, amount: str, document: str, reason: str) -> None:
-    """Submit a district top-up of the budget and have finance confirm it (X1)."""
+    """Demo step: submit a district top-up of the budget and have finance confirm it (X1)."""
     stage.by("district").submit(f"{base}/money/top-ups/new", amount=amount, document=document, reason=reason)
     page = stage.by("finance").submit(f"{base}/money/top-ups/1", "/confirm")
     stage.step("X1", f"区里追加拨款 {amount} 元，两个部门经手", page)
 
 
 def pledge(stage: Stage, work: Work, name: str, amount: str, condition: str) -> None:
-    """Record an organisation's contribution to a project and its arrival."""
+    """Demo step: record an organisation's contribution to a project and its arrival."""
     base = f"/projects/{work.code}/sources"
     stage.by("worker1").submit(
         f"{base}/new",

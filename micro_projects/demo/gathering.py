@@ -21,7 +21,7 @@ ANSWERS = (
 
 
 def call(stage: Stage, topic: str, about: str = "", days: int = 4) -> tuple[str, datetime]:
-    """Announce an open forum `days` ahead; return its URL path and start time."""
+    """Demo step: announce an open forum `days` ahead; return its URL path and start time."""
     local = (stage.clock.at + timedelta(days=days)).astimezone(ZONE)
     at = local.replace(hour=10, minute=0, second=0, microsecond=0)
     page = stage.by("worker1").submit(
@@ -44,7 +44,7 @@ def call(stage: Stage, topic: str, about: str = "", days: int = 4) -> tuple[str,
 
 
 def hold(stage: Stage, path: str, at: datetime) -> None:
-    """Hold the forum at `path`, record the residents' points and publish the committee's answers."""
+    """Demo step: hold the forum at `path`, record the residents' points and publish the committee's answers."""
     for login in GUESTS:
         stage.by(login).submit(path, "/sign-up")
     stage.go(at)
@@ -62,7 +62,7 @@ def hold(stage: Stage, path: str, at: datetime) -> None:
 
 
 def moderate(stage: Stage, code: str) -> None:
-    """Post an insulting comment on a proposal, report it and have the moderator hide it."""
+    """Demo step: post an insulting comment on a proposal, report it and have the moderator hide it."""
     path = f"/proposals/{code}/discussion"
     page = stage.by("resident28").submit(
         path, "/comments", stance="against", text="谁家要装谁家自己出钱，就你们三号楼脸皮厚。"

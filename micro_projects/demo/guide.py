@@ -68,7 +68,7 @@ def try_it(place: str) -> Any:
 @bp.post("/demo/<place>/next")
 @allow("front.read")
 def go_on(place: str) -> Any:
-    """Start simulating a community up to its next stage and redirect to the guide."""
+    """Start simulating a demo community's next phase in the background and redirect to the demo guide."""
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
     moving.begin(app, _stand(place).place)
     return redirect(url_for("demo.guide"), 303)

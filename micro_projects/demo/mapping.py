@@ -23,7 +23,10 @@ POINTS = {
 
 
 def put_on_map(stage: Stage, login: str, code: str, title: str) -> None:
-    """Set a proposal's map position by a simulated click, if `POINTS` has one for its title."""
+    """Demo step: set a proposal's map position by a simulated click.
+
+    Does nothing if no position is scripted for its title.
+    """
     if title not in POINTS:
         return
     visitor = stage.by(login)

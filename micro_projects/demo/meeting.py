@@ -28,7 +28,9 @@ def hold(
     topic: str = "",
     debate: Debate | None = None,
 ) -> str:
-    """Hold a council session on all pending items and an optional topic, sign its minutes and return its code."""
+    """Demo step: hold a council session on all pending items and an optional topic, sign its minutes and return its
+    code. `wish` maps an item's page text to its (yes, no, abstain) counts.
+    """
     code = call(stage, place, days, topic)
     check_in(stage, code)
     stage.by("moderator").submit(f"/sessions/{code}/chair", f"/sessions/{code}/open")
@@ -39,7 +41,7 @@ def hold(
 
 
 def call(stage: Stage, place: str, days: int, topic: str = "") -> str:
-    """Convene a council session at 15:00 in `days` days, advance to it and return its code."""
+    """Demo step: convene a council session at 15:00 in `days` days, advance to it and return its code."""
     local = (stage.clock.at + timedelta(days=days)).astimezone(ZONE)
     at = local.replace(hour=15, minute=0, second=0, microsecond=0)
     page = stage.by("moderator").submit(
@@ -57,7 +59,7 @@ def call(stage: Stage, place: str, days: int, topic: str = "") -> str:
 
 
 def check_in(stage: Stage, code: str, present: int = PRESENT) -> None:
-    """Check `present` members in to the session, one of them online."""
+    """Demo step: check `present` members in to the session, one of them online."""
     chair, moderator = f"/sessions/{code}/chair", stage.by("moderator")
     moderator.submit(chair, f"/sessions/{code}/begin")
     page = moderator.get(chair)
@@ -69,7 +71,7 @@ def check_in(stage: Stage, code: str, present: int = PRESENT) -> None:
 
 
 def decide_all(stage: Stage, code: str, wish: Wish, debate: Debate | None = None) -> None:
-    """Open and vote on each remaining agenda item."""
+    """Demo step: open and vote on each remaining agenda item."""
     moderator, chair = stage.by("moderator"), f"/sessions/{code}/chair"
     while True:
         page = moderator.get(chair)
@@ -86,7 +88,9 @@ def decide_all(stage: Stage, code: str, wish: Wish, debate: Debate | None = None
 
 
 def put_first(stage: Stage, code: str, said: int = 6) -> None:
-    """Open the first agenda item, call its vote and record `said` yes votes without declaring the result."""
+    """Demo step: open the first agenda item, call its vote and record `said` yes votes without declaring the
+    result.
+    """
     moderator = stage.by("moderator")
     page = moderator.get(f"/sessions/{code}/chair")
     for start, end in (("items", "/open"), ("motions", "/call")):
@@ -99,7 +103,7 @@ def put_first(stage: Stage, code: str, said: int = 6) -> None:
 
 
 def go_on(stage: Stage, code: str, wish: Wish, dice: str = "254163") -> None:
-    """Finish a session in progress: vote on the remaining items, close it and sign the minutes."""
+    """Demo step: finish a session in progress: vote on the remaining items, close it and sign the minutes."""
     chair = f"/sessions/{code}/chair"
     page = stage.by("moderator").get(chair)
     if first(page, f"/sessions/{code}/motions/", "/declare"):
@@ -110,7 +114,7 @@ def go_on(stage: Stage, code: str, wish: Wish, dice: str = "254163") -> None:
 
 
 def speak(stage: Stage, code: str) -> Page:
-    """Have two members request and get the floor; return the chair's page."""
+    """Demo step: have two members request and get the floor; return the chair's page."""
     moderator, chair, seat = stage.by("moderator"), f"/sessions/{code}/chair", f"/sessions/{code}/seat"
     for login in ("council02", "council03"):
         page = stage.by(login).get(seat)
@@ -126,7 +130,9 @@ def speak(stage: Stage, code: str) -> Page:
 
 
 def vote(stage: Stage, code: str, page: Page, wish: Wish) -> None:
-    """Call the vote on the open motion, record the counts from `wish` and declare the result."""
+    """Demo step: call the council's vote on the open motion, record the (yes, no, abstain) counts that `wish`
+    returns and declare the result.
+    """
     calling = first(page, f"/sessions/{code}/motions/", "/call")
     assert calling is not None, page.text
     counts = wish(page.text)
@@ -136,7 +142,7 @@ def vote(stage: Stage, code: str, page: Page, wish: Wish) -> None:
 
 
 def record(stage: Stage, code: str, page: Page, counts: Counts) -> None:
-    """Record the (yes, no, abstain) counts for the motion being voted on and declare the result."""
+    """Demo step: record the (yes, no, abstain) counts for the motion being voted on and declare the result."""
     moderator, chair = stage.by("moderator"), f"/sessions/{code}/chair"
     recording = first(page, f"/sessions/{code}/motions/", "/votes")
     if recording is None:
@@ -151,7 +157,7 @@ def record(stage: Stage, code: str, page: Page, counts: Counts) -> None:
 
 
 def sign(stage: Stage, code: str, dice: str) -> None:
-    """Draw two signers with the number `dice` and have them and the moderator sign the minutes."""
+    """Demo step: draw two signers with the number `dice` and have them and the moderator sign the minutes."""
     minutes = f"/sessions/{code}/minutes"
     stage.by("moderator").submit(minutes, f"/sessions/{code}/lot")
     stage.clock.forward(timedelta(minutes=6))

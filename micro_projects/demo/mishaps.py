@@ -15,7 +15,7 @@ from micro_projects.web.formatting import ZONE
 
 @contextmanager
 def standing_still(stage: Stage, work: Work) -> Iterator[None]:
-    """Suspend a project for rain for the duration of the block, then resume it (X5)."""
+    """Demo step: suspend a project for rain for the duration of the block, then resume it (X5)."""
     until = stage.clock.at.astimezone(ZONE).date() + timedelta(days=20)
     stage.by("officer").submit(
         f"/projects/{work.code}/suspend",
@@ -28,7 +28,7 @@ def standing_still(stage: Stage, work: Work) -> Iterator[None]:
 
 
 def came_back(stage: Stage, work: Work, what: str, amount: Money) -> None:
-    """Reverse a project's latest payment as returned by the bank, then pay it again (X7)."""
+    """Demo step: reverse a project's latest payment as returned by the bank, then pay it again (X7)."""
     path = f"/projects/{work.code}/payments/{work.payments}"
     stage.by("finance").submit(
         f"{path}/reverse", "/reverse", cause="bank", reason="收款账号少写一位，银行第二天退回。"
@@ -39,5 +39,5 @@ def came_back(stage: Stage, work: Work, what: str, amount: Money) -> None:
 
 
 def unread(stage: Stage, work: Work, what: str, amount: Money) -> None:
-    """Make a payment with no pause between its three steps, so that the audit flags it (X7)."""
+    """Demo step: make a payment with no pause between its three steps, so that the audit flags it (X7)."""
     executing.pay(stage, [(work, what, amount)], timedelta(0))

@@ -34,7 +34,7 @@ CLOCK_SET = Refusal(
 
 
 def write_stands(app: Flask) -> None:
-    """Determine each demo community's stage and write it to the home folder."""
+    """Write each demo community's current phase to a JSON file in the home folder, which the demo banner reads."""
     from micro_projects.demo import stations
 
     found = [asdict(one) for one in stations.survey(app)]
@@ -43,7 +43,7 @@ def write_stands(app: Flask) -> None:
 
 
 def played(home: Path) -> list[str] | None:
-    """Return the progress lines of the running simulation, or None if none is running."""
+    """Return the progress lines of the demo's running background simulation, or None if none is running."""
     try:
         return (home / PROGRESS).read_text(encoding="utf-8").splitlines()
     except FileNotFoundError:
@@ -51,7 +51,7 @@ def played(home: Path) -> list[str] | None:
 
 
 def stuck(home: Path) -> list[str]:
-    """Return the progress lines of the last failed simulation, or an empty list."""
+    """Return the progress lines of the demo's last failed background simulation, or an empty list."""
     return (home / STUCK).read_text(encoding="utf-8").splitlines() if (home / STUCK).exists() else []
 
 
@@ -61,8 +61,8 @@ def can_move(app: Flask) -> bool:
 
 
 def begin(app: Flask, place: str) -> bool:
-    """Start simulating a community's next stage in a background thread; return False if a simulation is already
-    running.
+    """Start simulating a demo community's next phase in a background thread; return False if a simulation is
+    already running. Raises `Refused` if the clock is fixed.
     """
     require(can_move(app), CLOCK_SET)
     home: Path = app.extensions["settings"].home
@@ -76,7 +76,7 @@ def begin(app: Flask, place: str) -> bool:
 
 
 def forget(home: Path) -> None:
-    """Mark a simulation that was interrupted by a server stop as failed."""
+    """Mark a background simulation of the demo that was interrupted by a server stop as failed."""
     progress = home / PROGRESS
     if progress.exists():
         progress.replace(home / STUCK)
@@ -90,7 +90,9 @@ class Served(KeptClock):
         self.app = app
 
     def set(self, at: datetime) -> None:
-        """Set the time and update the heartbeat in the same write transaction."""
+        """Set the demo's time and update the scheduler heartbeat in one transaction, so that the jump is not taken
+        for an outage.
+        """
         with self.app.app_context(), begin_write():
             super().set(at)
             db.session.execute(update(Heartbeat).values(seen_at=self.now()))
@@ -106,7 +108,7 @@ def _play(app: Flask, place: str) -> None:
     progress: Path = settings.home / PROGRESS
 
     def say(line: str) -> None:
-        """Append a line to the progress file."""
+        """Append a line to the demo simulation's progress file."""
         with progress.open("a", encoding="utf-8") as told:
             told.write(f"{line}\n")
 

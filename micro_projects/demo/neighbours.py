@@ -11,7 +11,7 @@ from micro_projects.extensions import db
 
 
 def mend(stage: Stage, code: str, contractor: str) -> None:
-    """Simulate a warranty defect that is reported, repaired and confirmed."""
+    """Demo step: simulate a warranty defect that is reported, repaired and confirmed."""
     page = stage.by("resident21").submit(
         f"/matters/new?about={code}",
         "/matters/new",
@@ -26,7 +26,7 @@ def mend(stage: Stage, code: str, contractor: str) -> None:
 
 
 def wonder(stage: Stage) -> None:
-    """Submit a service request about the first project and leave it unanswered."""
+    """Demo step: submit a service request about the first project and leave it unanswered."""
     with stage.app.app_context():
         code = db.session.scalars(select(Project).order_by(Project.id).limit(1)).one().code
     page = stage.by("resident33").submit(

@@ -31,7 +31,7 @@ def without_account(round_id: int, most: int, after: int = 0) -> list[tuple[str,
 
 
 def hand_in(stage: Stage, code: str) -> None:
-    """Print paper ballots, issue them to three voters and register their stubs."""
+    """Demo step: print paper ballots, issue them to three voters and register their stubs."""
     worker, paper = stage.by("worker1"), f"/rounds/{code}/paper"
     with stage.app.app_context():
         voters = without_account(queries.round_or_404(code).id, len(READ_FIRST))
@@ -48,7 +48,7 @@ def hand_in(stage: Stage, code: str) -> None:
 
 
 def read(stage: Stage, code: str) -> None:
-    """Enter the paper ballots twice, have a third worker resolve the difference and finish the count."""
+    """Demo step: enter the paper ballots twice, have a third worker resolve the difference and finish the count."""
     paper = f"/rounds/{code}/paper"
     with stage.app.app_context():
         box = paper_sheet_queries.serials(queries.round_or_404(code).id)

@@ -15,7 +15,7 @@ from micro_projects.disclosure.log import queries as notices
 
 
 def propose(stage: Stage, base: str, author: str, idea: Idea, **behalf: str) -> str:
-    """Draft and submit a proposal as `author` and return its code (P1, P2)."""
+    """Demo step: draft and submit a proposal as `author` and return its code (P1, P2)."""
     page = stage.by(author).submit(
         f"{base}/proposals/new",
         title=idea.title,
@@ -36,14 +36,14 @@ def propose(stage: Stage, base: str, author: str, idea: Idea, **behalf: str) -> 
 
 
 def second(stage: Stage, code: str, seconders: Sequence[str]) -> None:
-    """Second a proposal as each of the given residents (P3)."""
+    """Demo step: second a proposal as each of the given residents (P3)."""
     for login in seconders:
         stage.by(login).submit(f"/proposals/{code}", "/second")
     stage.step("P3", f"{len(seconders)} 人附议", f"/proposals/{code}")
 
 
 def screen(stage: Stage, code: str, *, ground: str = "", reason: str) -> None:
-    """Screen a proposal, rejecting it if `ground` is given (P4)."""
+    """Demo step: screen a proposal, rejecting it if `ground` is given (P4)."""
     path = f"/proposals/{code}/screening"
     stage.by("worker1").submit(path, "/screening/prepare", ground=ground, note="材料齐全，地点已到现场核对。")
     page = stage.by("officer").submit(
@@ -54,8 +54,8 @@ def screen(stage: Stage, code: str, *, ground: str = "", reason: str) -> None:
 
 @accept_code_keyword
 def see_through(stage: Stage, *codes: str, board: str = "社区公告栏（莲花路 18 号门口）") -> Page:
-    """Take notices through posting, their period and the mailbox check until they are released; return the last
-    one's page.
+    """Demo step: post public notices, wait out their period and record the objection mailbox check, until they take
+    effect. Return the last notice's page.
     """
     worker = stage.by("worker1")
     for code in codes:
@@ -80,7 +80,7 @@ def is_posted(stage: Stage, code: str) -> bool:
 
 
 def _instants(stage: Stage, code: str) -> tuple[datetime, datetime]:
-    """Return when a notice ends and when it releases its subjects."""
+    """Return when a public notice's period ends and when what it announces takes effect."""
     with stage.app.app_context():
         one = notices.notice(code)
         assert one.ends_at is not None

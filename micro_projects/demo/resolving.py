@@ -28,7 +28,7 @@ def closing(stage: Stage, code: str) -> datetime:
 
 
 def vote(stage: Stage, code: str, liked: dict[str, Idea], voters: int = 56) -> None:
-    """Simulate a round from opening to count, with online, paper, letter and booth votes (P10, P11)."""
+    """Demo step: simulate a round from opening to count, with online, paper, letter and booth votes (P10, P11)."""
     stage.until(lambda: state_of(stage, code) == "open", 60, f"round {code} opens")
     stage.step("P10", "投票轮次冻结并开放", f"/rounds/{code}")
     stage.go(stage.clock.at + timedelta(hours=10))
@@ -54,7 +54,7 @@ def _choose(chance: Random, liked: dict[str, Idea]) -> list[str]:
 
 
 def cast(stage: Stage, code: str, login: str, choices: list[str]) -> None:
-    """Cast and confirm an online ballot as `login`."""
+    """Demo step: cast and confirm an online ballot as `login`."""
     voter = stage.by(login)
     page = voter.submit(f"/rounds/{code}/vote", "/vote", choices=choices)
     page = voter.send(page, "/ballot")
@@ -63,7 +63,7 @@ def cast(stage: Stage, code: str, login: str, choices: list[str]) -> None:
 
 
 def approve(stage: Stage, code: str, number: int, *, ground: str = "", reason: str = "") -> None:
-    """Approve a proposal as the officer, or refuse it if `ground` is given (P14)."""
+    """Demo step: approve a proposal as the officer, or refuse it if `ground` is given (P14)."""
     page = stage.by("officer").submit(
         f"/proposals/{code}/decision",
         approved="no" if ground else "yes",

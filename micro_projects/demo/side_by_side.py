@@ -21,7 +21,9 @@ class _Part(Stage):
         self.wakes = around.clock.at
 
     def go(self, at: datetime, at_most: timedelta = timedelta(days=1)) -> None:
-        """Let the other scripts run until this one is next, then advance the clock to `at`."""
+        """Advance the shared demo clock to `at`, first letting other communities' script threads run if they are
+        due earlier.
+        """
         self.wakes = max(at, self.clock.at)
         self.company.pass_on(self)
         super().go(at, at_most)
@@ -37,7 +39,9 @@ class _Company:
         self._playing: _Part | None = None
 
     def begin(self, part: _Part, story: Story) -> None:
-        """Run one script when it is scheduled, record any failure and hand over to the next."""
+        """Run one community's demo script in this thread when it is scheduled, record any failure and hand control
+        to the next script.
+        """
         try:
             self._await(part)
             story(part)
@@ -50,31 +54,35 @@ class _Company:
             part.close()
 
     def start(self) -> None:
-        """Let the earliest script run."""
+        """Start the interleaved demo scripts by waking the thread that is due earliest."""
         with self._turn:
             self._next()
 
     def pass_on(self, part: _Part) -> None:
-        """Hand control to the earliest waiting script and block until `part` is scheduled again."""
+        """Hand control to the demo script thread that is due earliest, and block until the caller's script, `part`,
+        is scheduled again.
+        """
         with self._turn:
             self._next()
         self._await(part)
 
     def _await(self, part: _Part) -> None:
-        """Block until `part` is scheduled. Raises `RuntimeError` if another script failed."""
+        """Block until the demo script thread `part` is scheduled. Raises `RuntimeError` if another script failed."""
         with self._turn:
             self._turn.wait_for(lambda: self._playing is part)
             if self.failed:
                 raise RuntimeError("another community's story got stuck")
 
     def _next(self) -> None:
-        """Schedule the script with the earliest wake-up time."""
+        """Wake the demo script thread with the earliest simulated wake-up time."""
         self._playing = min(self.parts, key=lambda one: one.wakes, default=None)
         self._turn.notify_all()
 
 
 def play(stage: Stage, stories: Sequence[tuple[Cast, datetime, Story]]) -> None:
-    """Run each community's script from its start time, interleaved, and re-raise the first failure."""
+    """Run the demo scripts, given as (community, start time, script), interleaved on one simulated clock; re-raise
+    the first failure.
+    """
     company = _Company()
     for cast, begins, _ in stories:
         part = _Part(stage, cast, company)
@@ -95,10 +103,10 @@ def play(stage: Stage, stories: Sequence[tuple[Cast, datetime, Story]]) -> None:
 
 
 def _from(begins: datetime, story: Story) -> Story:
-    """Wrap a script so that it first advances to `begins`."""
+    """Wrap a demo script so that it first advances the simulated clock to `begins`."""
 
     def play_from(stage: Stage) -> None:
-        """Advance to the start time, then run the script."""
+        """Advance the simulated clock to the demo script's start time, then run the script."""
         stage.go(begins)
         story(stage)
 

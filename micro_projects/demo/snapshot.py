@@ -85,7 +85,9 @@ def unpack(home: Path, elsewhere: Mapping[str, Path] | None = None, file: Path =
 
 
 def _stored(home: Path) -> Iterator[tuple[str, Path]]:
-    """Yield (archive name, path) of the stage file, keys and uploads to pack."""
+    """Yield (archive name, path) of the files packed into the demo snapshot besides the database: community phases,
+    keys and uploads.
+    """
     if (home / STANDS).exists():
         yield STANDS, home / STANDS
     for folder in (KEYS, FILES):

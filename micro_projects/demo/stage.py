@@ -45,7 +45,7 @@ class Stage:
         self._visitors: dict[str, Visitor] = {}
 
     def by(self, login: str) -> Visitor:
-        """Return the signed-in simulated user for a script login; an empty login gives an anonymous visitor."""
+        """Return the signed-in simulated user for a demo login; an empty login gives an anonymous visitor."""
         login = self.cast.login(login)
         if login not in self._visitors:
             visitor = Visitor(self.connect(), login)
@@ -53,13 +53,18 @@ class Stage:
         return self._visitors[login]
 
     def step(self, rule: str, what: str, page: Page | str) -> None:
-        """Report a completed procedure step with its rule number, time and URL."""
+        """Print a demo progress line: the procedure rule number, the simulated time, what was done and the page's
+        URL.
+        """
         where = page if isinstance(page, str) else page.path
         at = self.clock.at.astimezone(ZONE)
         self.say(f"{rule:<5} {at:%Y-%m-%d %H:%M}  {what}  {where}")
 
     def go(self, at: datetime, at_most: timedelta = timedelta(days=1)) -> None:
-        """Advance the clock to `at` in steps of `at_most`, running scheduled jobs, signing and printing after each."""
+        """Advance the demo clock to `at` in steps of `at_most`.
+
+        After each, run scheduled jobs, sign the public log and generate due documents.
+        """
         while True:
             self.clock.move_to(min(at, self.clock.at + at_most))
             tick(self.app)
@@ -69,11 +74,11 @@ class Stage:
                 return
 
     def pass_days(self, days: int) -> None:
-        """Advance the clock by `days` days, running scheduled jobs."""
+        """Advance the demo clock by `days` days, running scheduled jobs."""
         self.go(self.clock.at + timedelta(days=days))
 
     def until(self, there: Callable[[], bool], most_days: int, what: str) -> None:
-        """Advance day by day until `there()` is true. Raises `RuntimeError` after `most_days`."""
+        """Advance the demo clock day by day until `there()` is true. Raises `RuntimeError` after `most_days`."""
         for _ in range(most_days):
             if there():
                 return
@@ -81,7 +86,7 @@ class Stage:
         raise RuntimeError(f"after {most_days} days still not: {what}")
 
     def to_hour(self, hour: int, days: int = 0) -> None:
-        """Advance to `hour` o'clock `days` days from today, or a day later if that time has passed."""
+        """Advance the demo clock to `hour` o'clock `days` days from today, or a day later if that time has passed."""
         local = self.clock.at.astimezone(ZONE)
         at = datetime.combine(local.date() + timedelta(days=days), time(hour), ZONE)
         self.go(at if at > local else at + timedelta(days=1))

@@ -29,7 +29,9 @@ PATIENCE = 90
 
 
 def again(stage: Stage, year: int) -> Year:
-    """Rebuild a `Year` script from the database, including proposals made by visitors."""
+    """Rebuild the demo script object for a community's annual cycle from the database, including proposals made by
+    visitors.
+    """
     found = Year(stage, year)
     with stage.app.app_context():
         cycle = cycles.cycle(stage.cast.code, year)
@@ -38,7 +40,7 @@ def again(stage: Stage, year: int) -> Year:
 
 
 def _idea(code: str) -> Idea:
-    """Return the scripted `Idea` for a proposal, or a minimal one if a visitor wrote it."""
+    """Return the demo's scripted details (price, popularity) for a proposal, or minimal ones if a visitor wrote it."""
     one = proposals.by_code(code)
     text = proposals.text_of(proposals.version(one.id, one.version))
     price = max(text.estimate.fen // 100, 1)
@@ -46,7 +48,9 @@ def _idea(code: str) -> Idea:
 
 
 def standing(app: Flask, of: Cast, year: int) -> str:
-    """Return the current stage of a community's cycle, a key of `NEXT`."""
+    """Return the phase that a demo community's cycle has reached: ``proposing``, ``talking``, ``council``,
+    ``voting``, ``counted``, ``decided``, ``building``, ``in_use`` or ``ended``.
+    """
     with app.app_context():
         cycle = cycles.cycle(of.code, year)
         states = proposals.states(cycle.id)
@@ -85,7 +89,7 @@ def _live_session(place_id: int) -> str:
 
 
 def to_talks(year: Year) -> None:
-    """Advance to deliberation: second, screen and publish the submitted proposals (P3–P5)."""
+    """Demo step: advance to deliberation: second, screen and publish the submitted proposals (P3–P5)."""
     stage = year.stage
     for code in year.in_state("submitted"):
         _find_seconders(year, code)
@@ -96,7 +100,7 @@ def to_talks(year: Year) -> None:
 
 
 def _find_seconders(year: Year, code: str) -> None:
-    """Have residents second a proposal until it has enough seconds."""
+    """Demo step: have residents second a proposal until it has enough seconds."""
     for n in range(11, 40):
         if not year.in_state("submitted") or code not in year.in_state("submitted"):
             return
@@ -107,7 +111,7 @@ def _find_seconders(year: Year, code: str) -> None:
 
 
 def to_council(year: Year) -> None:
-    """Advance to a council session that is voting on its first item (P6–P8)."""
+    """Demo step: advance to a council session that is voting on its first item (P6–P8)."""
     stage = year.stage
     for n, code in enumerate(year.in_state("deliberating")):
         idea = year.codes[code]
@@ -123,7 +127,7 @@ def to_council(year: Year) -> None:
 
 
 def to_vote(year: Year) -> None:
-    """Finish the council session, its notice and the ballot conditions, and open the vote (P8–P10)."""
+    """Demo step: finish the council session, its notice and the ballot conditions, and open the vote (P8–P10)."""
     stage = year.stage
     with stage.app.app_context():
         live = _live_session(places.place(stage.cast.code).id)
@@ -142,28 +146,28 @@ def to_vote(year: Year) -> None:
 
 
 def to_count(year: Year) -> None:
-    """Cast the residents' ballots and count the round (P11)."""
+    """Demo step: cast the residents' ballots and count the round (P11)."""
     liked = {code: year.codes[code] for code in year.in_state("on_ballot")}
     resolving.vote(year.stage, _round(year.stage.app, year.stage.cast, year.year), liked, voters=40)
 
 
 def to_approval(year: Year) -> None:
-    """Adopt, publish and approve the vote's result (P12–P14)."""
+    """Demo step: adopt, publish and approve the vote's result (P12–P14)."""
     year.adopt()
 
 
 def to_building(year: Year) -> None:
-    """Take the approved projects to the start of construction (X1–X5)."""
+    """Demo step: take the approved projects to the start of construction (X1–X5)."""
     carrying_out.build(year.stage, year.in_state("approved"))
 
 
 def to_use(year: Year) -> None:
-    """Complete, accept and settle the approved projects (X5–X9)."""
+    """Demo step: complete, accept and settle the approved projects (X5–X9)."""
     carrying_out.hand_over(year.stage, year.in_state("approved"))
 
 
 def to_end(year: Year) -> None:
-    """Evaluate the projects and end the cycle (X10, C3)."""
+    """Demo step: evaluate the projects and end the cycle (X10, C3)."""
     lessons = {code: idea.lesson for code, idea in year.codes.items()}
     carrying_out.look_back(year.stage, year.in_state("approved"), lessons, year.year)
 
@@ -183,12 +187,12 @@ NEXT: dict[str, Callable[[Year], None] | None] = {
 
 
 def cast(place: str) -> Cast:
-    """Return the demo `Cast` of the community with this code."""
+    """Return the details (name, address, login prefix) of the demo community with this code."""
     return next(one for one in EVERY if one.code == place)
 
 
 def go_on(stage: Stage) -> None:
-    """Advance the community's newest cycle to its next stage, if there is one."""
+    """Demo step: advance the community's newest cycle to its next stage, if there is one."""
     year = again(stage, _newest(stage.app, stage.cast))
     take = NEXT[standing(stage.app, stage.cast, year.year)]
     if take is not None:
@@ -196,7 +200,7 @@ def go_on(stage: Stage) -> None:
 
 
 def survey(app: Flask) -> Iterator[Stand]:
-    """Yield the current stage of every demo community."""
+    """Yield each demo community's current phase, with the URL and login with which a visitor can take part."""
     for one in EVERY:
         year = _newest(app, one)
         station = standing(app, one, year)
@@ -214,7 +218,7 @@ def _newest(app: Flask, of: Cast) -> int:
 
 
 def _page(app: Flask, of: Cast, year: int, station: str) -> str:
-    """Return the URL path where a visitor can take part in the given stage."""
+    """Return the URL path where a demo visitor can take part in the phase `station` of a community's cycle."""
     base, round_ = f"/c/{of.code}/{year}", f"/rounds/{_round(app, of, year)}"
     if station == "council":
         with app.app_context():

@@ -25,7 +25,10 @@ START = datetime.fromisoformat("2026-01-12T09:00+08:00")
 
 
 def tour(say: Say) -> int:
-    """Run the tour and return its exit code: 0 if ``doctor`` finds nothing wrong afterwards, otherwise 1."""
+    """Simulate a complete annual cycle over HTTP on a temporary installation, reporting each step to `say`.
+
+    Return the exit code: 1 if the health checks then find a problem, otherwise 0.
+    """
     from micro_projects.ops.doctor import examine
 
     began = time.monotonic()
@@ -48,7 +51,10 @@ def tour(say: Say) -> int:
 
 
 def open_stage(folder: Path, say: Say, database_url: str = ""):  # type: ignore[no-untyped-def]
-    """Set up a demo application in `folder`, serve it on a free local port and return (server, stage)."""
+    """Set up a demo application in `folder` and serve it on a free local port.
+
+    Return the server and the `Stage` through which demo scripts act.
+    """
     from micro_projects.app import create_app
     from micro_projects.community.people.actions import hash_password
     from micro_projects.web.transactions import begin_write

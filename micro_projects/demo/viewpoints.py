@@ -26,7 +26,7 @@ AT_COUNTER = 24
 
 
 def converse(stage: Stage, days: int = 12) -> str:
-    """Open a conversation, submit answers online and at the counter, and return its URL path."""
+    """Demo step: open a conversation, submit answers online and at the counter, and return its URL path."""
     until = (stage.clock.at + timedelta(days=days)).astimezone(ZONE)
     page = stage.by("moderator").submit(
         f"/c/{stage.cast.code}/conversations/new",
@@ -49,7 +49,7 @@ def converse(stage: Stage, days: int = 12) -> str:
 
 
 def _said(n: int) -> dict[str, str]:
-    """Return resident `n`'s form answers: those of their opinion group, with one varied."""
+    """Return demo resident `n`'s form answers to the opinion survey: those of their opinion group, with one varied."""
     says = list(CAMPS[n % len(CAMPS)])
     says[n % len(says)] = "adp"[n % 3]
     return {f"statement-{number}": SAYS[one] for number, one in enumerate(says, 1)}
@@ -63,7 +63,7 @@ ARGUMENTS = (
 
 
 def argue(stage: Stage, code: str) -> None:
-    """Post arguments for and against a proposal and have residents rate them."""
+    """Demo step: post arguments for and against a proposal and have residents rate them."""
     path = f"/proposals/{code}/arguments"
     for login, side, text in ARGUMENTS:
         page = stage.by(login).submit(f"/proposals/{code}/discussion", "/comments", stance=side, text=text)

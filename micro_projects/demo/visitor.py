@@ -108,7 +108,7 @@ class Visitor:
         self.name = name
 
     def sign_in(self, password: str) -> Visitor:
-        """Sign in with the login `name` and return this visitor."""
+        """Sign this simulated user in through the sign-in page and return the same object."""
         self.submit("/sign-in", login=self.name, password=password)
         return self
 
@@ -135,7 +135,9 @@ class Visitor:
         return self._read(self._page(answer, f"{self.name} sends {urlsplit(form.action).path}"))
 
     def _read(self, page: Page) -> Page:
-        """Confirm the publication preview if `page` is one and return the result; otherwise return `page`."""
+        """If `page` is the preview shown before something is published, confirm it as the simulated user and return
+        the next page; otherwise return `page`.
+        """
         if SEEN not in page.html:
             return page
         shown = next((form for form in page.forms if SEEN in form.offered), None)
@@ -150,7 +152,10 @@ class Visitor:
         return done
 
     def tries(self, path: str, action: str = "", **fields: Value) -> Page:
-        """Submit a form as `submit` does, but return an error page instead of raising."""
+        """Fetch `path` and submit its form whose URL ends in `action`, as the simulated user.
+
+        Return the resulting page, even if it is an error page.
+        """
         page = self.get(path)
         form = page.form(action, frozenset(fields))
         answer = self.client.post(form.action, data={**form.values, **fields}, follow_redirects=True)
@@ -261,17 +266,17 @@ class _Reader(HTMLParser):
             self._set(name, at.get("value", ""), many=many)
 
     def _offer(self, name: str) -> None:
-        """Record that the current form has a field called `name`."""
+        """Record that the HTML form being parsed has a field called `name`."""
         if self._form is not None:
             self._form.offered.add(name)
 
     def _choice(self, name: str, value: str) -> None:
-        """Record `value` as an allowed choice of field `name`."""
+        """Record `value` as an allowed choice of field `name` in the HTML form being parsed."""
         if self._form is not None:
             self._form.choices.setdefault(name, []).append(value)
 
     def _set(self, name: str, value: str, *, many: bool = False) -> None:
-        """Set a field's value on the current form; with `many`, append to existing values."""
+        """Set a field's value in the HTML form being parsed; with `many`, append to existing values."""
         if self._form is None or not name:
             return
         before = self._form.values.get(name)

@@ -11,7 +11,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def visit(stage: Stage, work: Work) -> None:
-    """Record an unannounced site visit by a supervisor."""
+    """Demo step: record an unannounced site visit by a supervisor."""
     page = stage.by(work.supervisors[-1]).submit(
         f"/projects/{work.code}/visits/new",
         visited_on=f"{stage.clock.at.astimezone(ZONE):%Y-%m-%d}",
@@ -21,7 +21,7 @@ def visit(stage: Stage, work: Work) -> None:
 
 
 def find(stage: Stage, work: Work) -> None:
-    """Simulate a supervisor's finding that holds the next payment, its answer and its closure (X7)."""
+    """Demo step: simulate a supervisor's finding that holds the next payment, its answer and its closure (X7)."""
     supervisor = stage.by(work.supervisors[-1])
     page = supervisor.submit(
         f"/findings/new/project/{work.code}",
@@ -39,7 +39,7 @@ def find(stage: Stage, work: Work) -> None:
 
 
 def report(stage: Stage, works: Sequence[Work]) -> None:
-    """Submit a final report from the first supervisor of each project."""
+    """Demo step: submit a final report from the first supervisor of each project."""
     for work in works:
         page = stage.by(work.supervisors[0]).submit(
             f"/projects/{work.code}/supervise/report",

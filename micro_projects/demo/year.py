@@ -55,20 +55,20 @@ class Year:
         self.codes: dict[str, Idea] = {}
 
     def play(self) -> None:
-        """Simulate the complete cycle: deliberation, vote and delivery."""
+        """Demo step: simulate the complete cycle: deliberation, vote and delivery."""
         self.play_deliberation()
         self.resolve()
         self.execute()
 
     def play_deliberation(self) -> None:
-        """Simulate the cycle from its opening to the end of deliberation."""
+        """Demo step: simulate the cycle from its opening to the end of deliberation."""
         self.open_cycle()
         self.propose(LAST_YEAR)
         self.screen()
         self.deliberate()
 
     def play_proposing(self) -> None:
-        """Simulate the start of a cycle: proposals, some screening and an open conversation."""
+        """Demo step: simulate the start of a cycle: proposals, some screening and an open conversation."""
         self.open_cycle()
         self.propose(THIS_YEAR, every=3)
         for code in list(self.codes)[:2]:
@@ -76,7 +76,7 @@ class Year:
         viewpoints.converse(self.stage, days=30)
 
     def open_cycle(self) -> None:
-        """Plan the cycle, pass the council's motion, open the cycle and post its rules (C1)."""
+        """Demo step: plan the cycle, pass the council's motion, open the cycle and post its rules (C1)."""
         stage = self.stage
         plan = stage.by("moderator").submit(
             f"/c/{self.place}/cycles/new",
@@ -95,7 +95,7 @@ class Year:
         stage.step("C2", "名册核对，实施细则公示期满", f"{self.base}")
 
     def propose(self, ideas: tuple[Idea, ...], every: int = 1) -> None:
-        """Submit and second one proposal `every` so many days (P1–P3).
+        """Demo step: submit and second one proposal `every` so many days (P1–P3).
 
         With over six ideas, the last but one gets too few seconds.
         """
@@ -114,7 +114,7 @@ class Year:
         stage.stand(self.base)
 
     def screen(self) -> None:
-        """Screen the proposals, rejecting the last, and complete the first public notice (P4, P5)."""
+        """Demo step: screen the proposals, rejecting the last, and complete the first public notice (P4, P5)."""
         stage = self.stage
         codes = list(self.codes)
         for code in codes[:-2]:
@@ -126,7 +126,9 @@ class Year:
         stage.step("P5", "提议公开期满", f"/notices/{self.code}-D1")
 
     def deliberate(self) -> None:
-        """Simulate discussion, amendments, cost opinions, the council session and the second public notice (P6–P9)."""
+        """Demo step: simulate discussion, amendments, cost opinions, the council session and the second public
+        notice (P6–P9).
+        """
         stage = self.stage
         stage.go(self._at("deliberating_from", 10))
         going = self.in_state("deliberating")
@@ -148,26 +150,30 @@ class Year:
         stage.step("P9", "商议公开期满", f"/notices/{self.code}-D2")
 
     def resolve(self) -> None:
-        """Simulate conditions, the residents' vote, adoption, the last public notice and approval (P10–P14)."""
+        """Demo step: simulate conditions, the residents' vote, adoption, the last public notice and approval
+        (P10–P14).
+        """
         self.prepare_vote()
         self.decide()
 
     def prepare_vote(self) -> None:
-        """Top up the budget and meet the conditions of each advanced proposal (P10)."""
+        """Demo step: top up the budget and meet the conditions of each advanced proposal (P10)."""
         document = f"青财预〔{self.year}〕12号"
         funding.top_up(self.stage, self.base, "6000", document, "今年老旧小区较多，补助适老改造。")
         for proposal in self.in_state("advanced"):
             deliberating.meet_conditions(self.stage, proposal)
 
     def decide(self) -> None:
-        """Simulate the residents' vote, then adoption, the last public notice and approval (P11–P14)."""
+        """Demo step: simulate the residents' vote, then adoption, the last public notice and approval (P11–P14)."""
         stage, code = self.stage, f"{self.code}-R1"
         liked = {c: self.codes[c] for state in ("advanced", "on_ballot") for c in self.in_state(state)}
         resolving.vote(stage, code, liked)
         self.adopt()
 
     def adopt(self) -> None:
-        """Adopt the vote's result, complete its public notice and approve the selected proposals (P12–P14)."""
+        """Demo step: adopt the vote's result, complete its public notice and approve the selected proposals
+        (P12–P14).
+        """
         stage = self.stage
         session = meeting.hold(stage, self.place, lambda text: (15, 0, 1))
         stage.step("P12", "议事会采纳投票结果", f"/sessions/{session}")
@@ -177,7 +183,7 @@ class Year:
             resolving.approve(stage, proposal, n)
 
     def execute(self) -> None:
-        """Deliver every approved project, return the unspent funds and close the cycle (X1–X11, C3)."""
+        """Demo step: deliver every approved project, return the unspent funds and close the cycle (X1–X11, C3)."""
         stage = self.stage
         works = [executing.known(stage, code) for code in self.in_state("approved")]
         executing.register(stage)
@@ -212,7 +218,7 @@ class Year:
         banking.bring_statement(stage, banking.FEE)
 
     def release_retention(self) -> None:
-        """Release the retention of each project after its warranty year (X11)."""
+        """Demo step: release the retention of each project after its warranty year (X11)."""
         for code in self.in_state("approved"):
             executing.release_retention(self.stage, code)
 
@@ -226,5 +232,5 @@ class Year:
         return (self.planned + timedelta(days=days)).astimezone(ZONE)
 
     def _at(self, phase: str, hour: int) -> datetime:
-        """Return the given hour on the first day of `phase`."""
+        """Return the given local hour on the first day of the demo cycle's `phase`."""
         return datetime.combine(self._day(FIRST_DAYS[phase]).date(), time(hour), ZONE)

@@ -42,8 +42,8 @@ OF_GROUPS = ("ballot.group", "ballot.ungroup")
 
 
 def texts() -> Iterator[Finding]:
-    """Report proposals whose text on their latest ballot is not the current version (the one disclosed in D2 and
-    D3).
+    """Yield a finding for each proposal whose text on its latest ballot is not its current, publicly posted
+    version.
     """
     newest = (
         select(func.max(RoundProject.round_id))
@@ -72,7 +72,9 @@ def texts() -> Iterator[Finding]:
 
 
 def one_ballot() -> Iterator[Finding]:
-    """Report rounds whose roll size, ballot count, records or mark root disagree, and people on a roll twice."""
+    """Yield a finding for each voting round whose roll size, ballot count or Merkle root of who voted disagrees
+    with its stored rows, and for each person on a roll twice.
+    """
     voters, cast = _counted(RoundVoter) + Counter(enrolment.waiting()), _counted(CastVoteRecord)
     for round_, code in _rounds():
         if round_.imported:
@@ -102,7 +104,7 @@ def one_ballot() -> Iterator[Finding]:
 
 
 def _mark_root(round_: Round) -> bytes:
-    """Recompute the Merkle root of the round's stored roll marks."""
+    """Recompute the Merkle root of the round's salted roll marks, which record who voted and through which channel."""
     salted = sorted(
         hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": entry})).digest()
         for entry, channel, salt in queries.marks_for_root(round_.id)
@@ -162,7 +164,10 @@ def _published() -> dict[int, list[Any]]:
 
 
 def _said(kind: str) -> Iterator[tuple[int, Any, Any]]:
-    """Yield (round id, time, facts) for each log entry of this kind; facts is None if redacted."""
+    """Yield (round id, time, facts) for each public log entry of this kind; facts is None if redacted.
+
+    Unparsable entries are skipped.
+    """
     query = (
         select(LogEntry.subject_id, LogEntry.issued_at, ContentPart.body)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
@@ -177,7 +182,9 @@ def _said(kind: str) -> Iterator[tuple[int, Any, Any]]:
 
 
 def roots() -> Iterator[Finding]:
-    """Report rounds whose mark root and sealed-ballot root were not in the log before the ballots were decrypted."""
+    """Yield a finding for each voting round whose Merkle roots (of who voted, and of the encrypted ballots) were
+    not in the public log before the ballots were decrypted.
+    """
     logged = {round_id: (at, facts) for round_id, at, facts in _said("round.closed")}
     for round_, code in _rounds():
         if round_.imported or round_.opened_at is None:

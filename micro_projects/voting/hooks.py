@@ -185,7 +185,9 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
 
 
 def round_void(proposal_id: int, notice: Notice, by: Actor, now: datetime) -> None:
-    """Void the round whose D3 notice had a procedural objection upheld against one of its proposals."""
+    """Void the voting round whose result notice (D3) had a procedural objection upheld against one of its
+    proposals.
+    """
     round_id = queries.noticed_by(proposal_id, notice.id)
     if round_id is not None:
         objection_upheld(round_id, notice, "procedure", by, now)

@@ -67,7 +67,9 @@ def _roll(due: Due) -> enrolment.Listed:
 
 
 def freeze(due: Due, now: datetime, roll: enrolment.Listed | None = None) -> None:
-    """Run a job from `to_freeze`: freeze the round, or end the unfunded, excluded or unready proposals."""
+    """Run a scheduled job that finalises (freezes) a cycle's ballot or, depending on the job's key, ends proposals
+    that are unfunded, excluded or not ready.
+    """
     cycle_id, what, *_ = due.key.split(":")
     cycle = cycles.by_id(int(cycle_id))
     if what == UNFUNDED:
@@ -90,7 +92,8 @@ def _job(
     only: Sequence[ColumnElement[bool]] = (),
     piece: Callable[[Round], bool] | None = None,
 ) -> Job:
-    """Build a job that runs `step` on each round that `read` finds in `states`, once `due_at` has passed.
+    """Build a scheduled job that runs `step` on each voting round that `read` finds in `states`, once `due_at` has
+    passed.
 
     `ahead` precomputes a value for `step` before the write lock is taken. `only` holds SQL conditions that every
     due round meets. `piece` does one batch of the work in its own transaction.
@@ -109,7 +112,9 @@ def _job(
         return queries.by_id(int(due.key.split(":")[0]))
 
     def run(due: Due, now: datetime, *found: object) -> None:
-        """Run the step on the job's round, if it is still due."""
+        """Run the scheduled step (such as opening, closing or counting) on the job's voting round, if it is still
+        due.
+        """
         round_ = of(due)
         at = due_at(round_)
         if round_.state in states and at is not None and at <= now:
@@ -136,7 +141,9 @@ def _to_unseal(round_: Round) -> datetime | None:
 
 
 def _to_finish_opening(round_: Round) -> datetime | None:
-    """Return when to finish an incomplete opening of the ballots, or None if there is none."""
+    """Return when to finish deleting the encrypted ballots of a round whose decrypted records are already stored,
+    or None if that is not pending.
+    """
     return round_.state_since if round_.ballots is not None and round_.opened_at is None else None
 
 

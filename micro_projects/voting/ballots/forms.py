@@ -55,7 +55,10 @@ class Page:
 
 
 def _page(sent: Any) -> Page:
-    """Parse the submitted form data into a `Page`. Project codes are validated later, by the ballot rules."""
+    """Parse a submitted ballot's ranks or points, list order, filter and comparison fields.
+
+    Project codes are validated later, by the ballot rules.
+    """
     beside = {name[len(BESIDE) :]: sent[name] for name in sent if name.startswith(BESIDE)}
     typed = {
         name: text.clean_line(sent.get(name, "")) for name in ("do", "words", "grid", "kind", "cost", "sheet")
@@ -75,7 +78,9 @@ class Sent:
 
     @classmethod
     def of(cls, sent: MultiDict[str, str]) -> Sent:
-        """Parse a request's form data, reading the same fields as `BallotForm`."""
+        """Parse a request's form data into a submitted ballot: choices, page state, check word and whether to go
+        back.
+        """
         change = sent.get("change", "") not in SubmitField.false_values
         return cls(_page(sent), tuple(sent.getlist("choices")), text.clean_line(sent.get("word", "")), change)
 
@@ -88,14 +93,19 @@ class Sent:
         return Ballot(self.choices)
 
     def own_word(self) -> str:
-        """Return the voter's check word. Raises `Refused` if it is longer than `WORD` characters."""
+        """Return the optional word the voter chose for recognising their ballot.
+
+        Raises `Refused` if it is too long.
+        """
         require(len(self.word) <= WORD, ballot_rules.LONG_WORD, most=WORD)
         return self.word
 
 
 class _PageField(Field):  # type: ignore[misc]  # the library has no types
     def process(self, formdata: Any, data: Any = None, extra_filters: Any = None) -> None:
-        """Parse all page fields from the form data into one `Page`."""
+        """Parse the ballot page's ranks or points, list order, filter and comparison fields into this field's
+        `data`.
+        """
         self.data = Page() if formdata is None else _page(formdata)
 
 
@@ -122,7 +132,10 @@ class BallotForm(Form):
         return self._sent().ballot(form)
 
     def own_word(self) -> str:
-        """Return the voter's check word. Raises `Refused` if it is longer than `WORD` characters."""
+        """Return the optional word the voter chose for recognising their ballot.
+
+        Raises `Refused` if it is too long.
+        """
         return self._sent().own_word()
 
     def _sent(self) -> Sent:

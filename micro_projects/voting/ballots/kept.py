@@ -28,11 +28,15 @@ def of(round_code: str, receipt: Receipt | None, word: str) -> Kept:
 
 
 def keep(at: str, round_code: str, receipt: Receipt | None, word: str, now: datetime) -> str:
-    """Store the confirmation in the session for the page `at`, replacing any earlier one, and return its own URL."""
+    """Store a cast ballot's receipt and check word in the session for the page at URL `at`, replacing any earlier
+    one. Return the URL that shows them.
+    """
     return store_secret(at, of(round_code, receipt, word), now)
 
 
 def kept(at: str, now: datetime, life: timedelta | None = LIFE) -> Kept | None:
-    """Return the confirmation stored in the session for the page `at`, or None if it was replaced or has expired."""
+    """Return the ballot receipt stored in the session for the page at URL `at`, or None if it was replaced or has
+    expired.
+    """
     found = read_secret(at, now, life)
     return Kept(*found) if found else None

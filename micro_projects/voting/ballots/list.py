@@ -77,7 +77,7 @@ def names(location: str, grid: str) -> bool:
 
 
 def sought(words: str, grid: str, kind: str, cost: str) -> Sought:
-    """Build a filter from the submitted fields, ignoring an invalid category or cost."""
+    """Build a filter for the ballot's project list from the submitted fields, ignoring an invalid category or cost."""
     amount = int(cost) if cost.isdecimal() and len(cost) < 12 else 0
     return Sought(words, grid, kind if kind in KINDS else "", amount)
 
@@ -102,9 +102,8 @@ def offered(place_id: int, lines: Sequence[BallotLine]) -> Offered:
 
 
 def order(said: str, lines: Sequence[BallotLine], chance: Random) -> list[BallotLine]:
-    """Return the projects in the order encoded in `said` (see `order_said`), or shuffled if it is empty or invalid.
-
-    No random seed is stored.
+    """Return the ballot's projects in the order of the space-separated positions in `said`, or shuffled if it is
+    empty or invalid. No random seed is stored.
     """
     by_place = {str(line.place): line for line in lines}
     named = said.split()
@@ -128,7 +127,9 @@ class Listed(NamedTuple):
 
 
 def listed(lines: Sequence[BallotLine], form: BallotForm, ballot_form: str, sought_: Sought) -> Listed:
-    """Filter the projects and build their list items, each with what the voter ticked or typed."""
+    """Return the ballot's list items, with what the voter ticked or typed: those matching the filter, and chosen
+    ones that do not match but stay visible.
+    """
     named, typed = set(form.named(ballot_form)), form.page.data.beside
     against = _against(lines)
     found: list[Item] = []

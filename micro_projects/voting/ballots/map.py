@@ -14,7 +14,9 @@ from micro_projects.voting.rounds.models import RoundProject
 
 
 def on_ballot(listed: Listed) -> tuple[Listed, Located | None]:
-    """Return the list with map numbers and grids added, and the map (None if there is none to show). One query."""
+    """Return the ballot's project list with map marker numbers and grid names added, and the map (None if there is
+    none to show). One query.
+    """
     items = [*listed.items, *listed.kept]
     points = point_queries.of([item.code for item in items])
     rows = [Row(n, item.code, item.title, f"#p-{item.code}") for n, item in enumerate(items, 1)]
@@ -27,7 +29,9 @@ def on_ballot(listed: Listed) -> tuple[Listed, Located | None]:
 
 
 def _told(item: Item, number: int, grid: str) -> Item:
-    """Return the item with its map number, and with its grid unless the location text already names it."""
+    """Return a ballot list item with its map marker number, and with its grid's name unless the location text
+    already has it.
+    """
     return item._replace(number=number, grid=grid if grid and not names(item.location, grid) else "")
 
 

@@ -27,13 +27,13 @@ from micro_projects.web.secret_flash import by_browser
 
 
 def _way(round_: Round) -> Way:
-    """Return the web channel's `Way`, with the signed-in voter's status and breadcrumbs."""
+    """Return the ballot pages' URLs for a signed-in voter, with their voting status and breadcrumbs."""
     mine = queries.mine_of(round_.id, get_actor().id)
     return replace(_addresses(round_), mine=mine, crumbs=pages.breadcrumbs(round_))
 
 
 def _addresses(round_: Round) -> Way:
-    """Return the web channel's `Way` for a voter who has just cast, without querying their status."""
+    """Return the ballot pages' URLs for a signed-in voter who has just cast, without querying their status."""
     return Way(
         choose=url_for("voting.review", code=round_.code),
         cast=url_for("voting.cast", code=round_.code),
@@ -73,10 +73,10 @@ def _taken(code: str, sent: Sent, by: Actor, epoch: int | None = None) -> Respon
 
 
 def _taken_at_once(code: str) -> Response | None:
-    """Cast a ballot on the fast path, where the sign-ins of a batch of voters are checked in one transaction.
+    """Try to cast a signed-in voter's ballot on the fast path, where a batch of voters shares one transaction.
 
-    Returns None if the voter is not signed in, wants to change the ballot or is refused; `cast` then handles the
-    request.
+    Returns the receipt response, or None, leaving the request to the ordinary view, if the voter is not signed in,
+    wants to change the ballot or is refused.
     """
     sent, named = Sent.of(request.form), sessions.named()
     if named is None or sent.change:
@@ -106,7 +106,9 @@ def cast(code: str) -> Any:
 @bp.get("/rounds/<code>/ballot")
 @allow("ballot.cast")
 def was_cast(code: str) -> Any:
-    """Show the receipt of the ballot just cast; redirect to `recorded` if it was replaced or the round has closed."""
+    """Show the receipt of the ballot just cast; redirect to the voter's status page if it was replaced or the round
+    has closed.
+    """
     round_ = queries.round_or_404(code)
     way = _addresses(round_)
     ballot = kept.kept(way.cast, now(), None)

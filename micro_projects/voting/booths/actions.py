@@ -93,7 +93,7 @@ def _disclose(kind: str, msgid: str, round_: Round, shift: BoothShift, now: date
 
 
 def hours(shift: BoothShift) -> dict[str, datetime]:
-    """Return the shift's start and end as parameters for an error message."""
+    """Return a booth shift's ``starts`` and ``ends`` as parameters for an error message."""
     return {"starts": shift.starts_at, "ends": shift.until}
 
 

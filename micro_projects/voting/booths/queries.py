@@ -57,7 +57,7 @@ def busy(shift_id: int, now: datetime) -> Busy:
 
 
 def typed(shift: BoothShift, code: str) -> BoothCheckin | None:
-    """Return the check-in that a plaintext code belongs to at this shift, or None."""
+    """Return the voter's check-in at this booth shift that a typed one-time code belongs to, or None."""
     mac = code_keys.booth(shift.token, code)
     query = select(BoothCheckin).where(BoothCheckin.mac == mac, BoothCheckin.shift_id == shift.id)
     return None if mac is None else db.session.scalar(query)

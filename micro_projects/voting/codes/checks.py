@@ -22,7 +22,9 @@ ONE_BALLOT = "4 one ballot"
 
 
 def codes() -> Iterator[Finding]:
-    """Report print runs whose stored codes differ from those published, and a missing key while codes are active."""
+    """Yield a finding for each print run of voting letters whose stored codes differ from those published, and one
+    if the codes' key is missing while codes are active.
+    """
     macs: dict[int, list[bytes]] = defaultdict(list)
     for run_id, mac in db.session.execute(select(VotingCode.run_id, VotingCode.mac)):
         macs[run_id].append(mac)
@@ -44,7 +46,9 @@ def codes() -> Iterator[Finding]:
 
 
 def _said() -> Iterator[tuple[tuple[int, int], tuple[int, str]]]:
-    """Yield ((round id, run number), (letter count, root)) for each readable log entry of a print run."""
+    """Yield ((round id, run number), (letter count, Merkle root)) for each readable public log entry about a print
+    run of voting letters.
+    """
     query = (
         select(LogEntry.subject_id, ContentPart.body)
         .join(ContentPart, and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index))
@@ -62,7 +66,9 @@ def _said() -> Iterator[tuple[tuple[int, int], tuple[int, str]]]:
 
 
 def marks() -> Iterator[Finding]:
-    """Report letter or booth roll marks without a used code, and check-ins outside their shift's hours."""
+    """Yield a finding where voters are recorded as voting by letter or at a booth without a used code, and for
+    booth check-ins outside their shift's hours.
+    """
     letter = exists().where(
         VotingCode.round_id == RollMark.round_id, VotingCode.entry_id == RollMark.entry_id, VotingCode.used
     )

@@ -26,7 +26,10 @@ def _path() -> Path:
 
 
 def make() -> None:
-    """Create the key file if it is missing. Call within a write transaction, so that it is created only once."""
+    """Create the voting codes' HMAC key file if it is missing.
+
+    Call within a write transaction, so that it is created only once.
+    """
     path = _path()
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -39,7 +42,7 @@ def letter(code: str) -> bytes | None:
 
 
 def letters(codes: Mapping[int, str]) -> dict[int, bytes]:
-    """Return the HMAC of each plaintext letter code by roll entry id, reading the key once. Call `make` first."""
+    """Return the HMAC of each voting letter's plaintext code by roll entry id. The key file must already exist."""
     key = _path().read_bytes()
     return {entry: hmac.digest(key, _LETTER + code.encode(), "sha256") for entry, code in codes.items()}
 

@@ -72,7 +72,7 @@ def _page(
 @bp.post("/rounds/<code>/letters")
 @allow("code.issue")
 def print_letters(code: str) -> Any:
-    """Print a grid's next batch of letters and return the PDF, which is never stored."""
+    """Issue codes for a grid's next batch of voting letters and return the PDF, which is never stored."""
     round_, form = _mine(code), Letters()
     grid = parse_integer(form.grid.data or "")
     try:
@@ -86,7 +86,9 @@ def print_letters(code: str) -> Any:
 @bp.post("/rounds/<code>/letters/<int:number>/again")
 @allow("code.issue")
 def print_again(code: str, number: int) -> Any:
-    """Reprint a run whose PDF was not received: its voters get new codes and the old ones are cancelled."""
+    """Reprint a batch of voting letters whose PDF was not received: its voters get new codes and the old ones are
+    cancelled.
+    """
     round_, form = _mine(code), Letters()
     try:
         _require_seen(round_, form)
@@ -116,7 +118,9 @@ def print_one(code: str) -> Any:
 
 
 def _require_seen(round_: Round, form: Letters) -> None:
-    """Raise `Refused` if a run was printed since the form was rendered, so that a double click prints only once."""
+    """Raise `Refused` if a batch of voting letters was printed since the form was rendered, so that a double click
+    prints only once.
+    """
     newest = code_queries.next_number(CodeRun, round_.id) - 1
     require(form.seen.data == str(newest), code_rules.LETTER_AGAIN)
 

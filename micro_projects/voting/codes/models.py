@@ -89,7 +89,7 @@ class BoothShift(Base):
 
     @property
     def until(self) -> datetime:
-        """The actual or planned closing time; for a cancelled shift, the planned one."""
+        """The booth shift's actual or planned closing time; for a cancelled shift, the planned one."""
         return self.ends_at if self.taken_back else self.closed_at or self.ends_at
 
 

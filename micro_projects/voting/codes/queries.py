@@ -125,19 +125,23 @@ class Recipient(NamedTuple):
 
 
 def to_print(round_id: int, grid_id: int | None, limit: int) -> list[Recipient]:
-    """Return up to `limit` voters still due a letter in a grid (None: voters in no grid), in door-number order."""
+    """Return up to `limit` voters still due a voting letter in a grid (None: voters in no grid), in door-number
+    order.
+    """
     query = _recipients(round_id).where(TO_PRINT, RollEntry.grid_id == grid_id, of_its_place(round_id))
     return _at_home(round_id, _by_door(query)[:limit])
 
 
 def of_run(run: CodeRun) -> list[Recipient]:
-    """Return the voters whose code from this run is still active and who have not voted on paper, for a reprint."""
+    """Return the voters whose voting letter from this print run is still valid and who have not voted on paper, for
+    a reprint.
+    """
     live = exists().where(_LIVE, VotingCode.run_id == run.id, VotingCode.cancelled_at.is_(None))
     return _at_home(run.round_id, _by_door(_recipients(run.round_id).where(live, ~ON_PAPER)))
 
 
 def _by_door(query: Select[*tuple[Any, ...]]) -> list[Recipient]:
-    """Run a recipient query and return the recipients in door-to-door order."""
+    """Run a query for the addressees of voting letters and return them in door-to-door order."""
     to = (Recipient(*row) for row in db.session.execute(query))
     return sorted(to, key=lambda one: (door_order(one.household), one.entry_id))
 
@@ -168,9 +172,9 @@ def recipient(round_id: int, entry_code: str) -> Recipient:
 
 
 def _recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Select[*tuple[Any, ...]]:
-    """Select the round's voters as `Recipient` rows.
+    """Build the query for a round's voting letter addressees: entry id, person id, household and grid name.
 
-    `voter` maps an entry to the entry it votes under (default: itself).
+    `voter` maps a roll entry to the entry it votes under (default: itself).
     """
     grid = aliased(Place)
     return (
@@ -230,9 +234,8 @@ class Run(NamedTuple):
 
 
 def runs(round_id: int) -> list[Run]:
-    """Return the latest `NEWEST_RUNS` print runs, plus older multi-letter runs with an active code, newest first.
-
-    One query.
+    """Return a round's recent print runs of voting letters, plus older multi-letter runs with an active code,
+    newest first. Each has the printing worker's name and its number of active codes.
     """
     return [Run(*row) for row in db.session.execute(*_select_runs(round_id))]
 

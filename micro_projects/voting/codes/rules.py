@@ -158,8 +158,8 @@ def require_letters(channels: str, state: str, closes_at: datetime, now: datetim
 def require_hours(
     starts: datetime, ends: datetime, opens_at: datetime, closes_at: datetime, now: datetime
 ) -> None:
-    """Raise `Refused` unless the shift lies within the voting period, is not over, and began at most `LATE_ENTRY`
-    ago.
+    """Raise `Refused` unless a booth shift lies within the voting period, is not over, and began at most ten
+    minutes ago.
     """
     within = opens_at <= starts < ends <= closes_at
     require(
@@ -211,5 +211,7 @@ class CodeAccount:
 
 
 def root_lines(macs: Collection[bytes]) -> list[bytes]:
-    """Return a run's HMACs in Merkle leaf order: sorted, so that the order reveals nothing."""
+    """Return the HMACs of a print run's voting codes in Merkle leaf order: sorted, so that the order reveals
+    nothing.
+    """
     return sorted(macs)

@@ -18,7 +18,9 @@ COOKIE = "ballot-ticket"
 
 
 def begin(answer: Response, proof: Proof, path: str, now: datetime) -> None:
-    """Set the ticket cookie on the response, admitting its holder to the ballot under `path`."""
+    """Set a short-lived signed cookie that records a verified voting code and admits its holder to the ballot under
+    `path`.
+    """
     answer.set_cookie(
         COOKIE,
         str(_signer().dumps([proof.kind, proof.id, path, now.timestamp()])),
@@ -31,8 +33,8 @@ def begin(answer: Response, proof: Proof, path: str, now: datetime) -> None:
 
 
 def current(kind: Kind, path: str, now: datetime) -> Proof | None:
-    """Return the proof in this request's ticket cookie, or None if it is missing, invalid, expired or for another
-    path.
+    """Return the verified voting code (channel and row id) recorded in this request's signed cookie, or None if the
+    cookie is missing, invalid, expired or for another path or channel.
     """
     try:
         said, id_, where, began = _signer().loads(request.cookies.get(COOKIE, ""))
@@ -44,7 +46,7 @@ def current(kind: Kind, path: str, now: datetime) -> Proof | None:
 
 
 def end(answer: Response, path: str) -> None:
-    """Delete the ticket cookie."""
+    """Delete the cookie that admits a voting code's holder to the ballot under `path`."""
     answer.delete_cookie(
         COOKIE,
         path=path,
@@ -55,5 +57,8 @@ def end(answer: Response, path: str) -> None:
 
 
 def _signer() -> URLSafeSerializer:
-    """Return the serializer that signs ballot tickets."""
+    """Return the serializer that signs the cookie admitting a voting code's holder to the ballot.
+
+    Signing out changes its salt.
+    """
     return URLSafeSerializer(str(current_app.secret_key), salt=f"ballot-ticket{last_leaving()}")

@@ -81,5 +81,7 @@ def _wrong(limits: Mapping[str, int]) -> Refused:
 
 
 def _minutes(key: bytes, most: int, at: datetime) -> int:
-    """Return the minutes to wait before another code may be tried, allowing `most` attempts per `WINDOW`."""
+    """Return the minutes to wait before another voting code may be tried under the rate limit of `most` attempts; 0
+    if none.
+    """
     return compute_wait_minutes(people.attempts([key], at - WINDOW), at, most)

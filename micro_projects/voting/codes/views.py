@@ -62,7 +62,9 @@ def code_typed() -> Any:
 
 
 def to_ballot(letter: VotingCode) -> Response:
-    """Issue the ticket for a verified letter code, clear the previous voter's receipt and redirect to the ballot."""
+    """Set the cookie that admits a verified voting letter's holder to the ballot, clear the previous voter's
+    receipt and redirect to the ballot.
+    """
     take_back(url_for("voting.code_cast"), now())
     answer = unkept(redirect(url_for("voting.code_ballot"), 303))
     code_ticket.begin(answer, Proof("letter_code", letter.id), PATH, now())
@@ -86,9 +88,9 @@ class Shown(NamedTuple):
 
 
 def _shown() -> Shown:
-    """Return this request's ballot context.
+    """Return the verified code, round and page URLs for a voter using a voting letter.
 
-    Raises `Refused` if the ticket is missing, expired or for another letter.
+    Raises `Refused` if their admission cookie is missing, expired or for another letter.
     """
     proof = require_found(code_ticket.current("letter_code", PATH, now()), code_rules.TICKET_OVER)
     require(is_unchanged(proof.id), code_rules.OTHER_LETTER)
@@ -129,7 +131,7 @@ def _whose(round_: Round, name: str) -> str:
 @bp.get(f"{PATH}/ballot")
 @allow("ballot.cast_by_code")
 def code_ballot() -> Any:
-    """Show an empty ballot, or redirect to code entry if there is no ticket."""
+    """Show an empty ballot to a voting letter's holder, or redirect to code entry if no code has been verified."""
     if code_ticket.current("letter_code", PATH, now()) is None:
         return redirect(url_for("voting.code_start"), 303)
     at = _shown()
@@ -159,7 +161,8 @@ def code_was_cast() -> Any:
 
 
 def cast(at: Shown, start: str) -> Response:
-    """Cast the submitted ballot by code and delete the ticket cookie scoped to `start`.
+    """Cast the submitted ballot of a voter identified by a voting code, delete their admission cookie at path
+    `start` and respond with the receipt.
 
     Renders the ballot again if the voter asked to change it or casting is refused.
     """

@@ -78,7 +78,9 @@ class Difference:
 
 
 def variants(base: Rule, thresholds: Sequence[Number]) -> list[Rule]:
-    """Return the base rule, then every other rule; ``greedy_threshold`` appears once for each of `thresholds`."""
+    """Return the counting rules to compare: `base`, then every other rule; ``greedy_threshold`` appears once for
+    each of `thresholds`.
+    """
     found = [base]
     for name in RULES:
         least: Sequence[Number | None] = thresholds if name == "greedy_threshold" else (None,)
@@ -91,9 +93,10 @@ def variants(base: Rule, thresholds: Sequence[Number]) -> list[Rule]:
 def compare(
     data: RoundData, rules: Sequence[Rule], ties: Ties, parts: Mapping[str, str] | None = None
 ) -> list[Outcome]:
-    """Count `data` under each rule and return the outcomes. Ties are broken but not reported.
+    """Count the ballots under each rule and return, per rule, the count and its voter-satisfaction figures. Ties
+    are broken but not reported.
 
-    `parts` maps each project to its part of the community.
+    `parts` maps each project to its area of the community.
     """
     ties = replace(ties, reported=False)
     costs = {project.id: project.cost for project in data.projects if not project.withdrawn}
@@ -128,7 +131,11 @@ def _wanted(data: RoundData, ballot: Ballot) -> set[str]:
 def _brought(
     asked: Sequence[tuple[frozenset[str], Number, int]], winners: frozenset[str], costs: Mapping[str, Number]
 ) -> tuple[int, int | None]:
-    """Return the number of voters with a funded choice and the mean funded share in basis points (see `Outcome`)."""
+    """Return the number of voters with a funded choice, and the mean funded share of the cost of a voter's choices
+    in basis points (None if no choice costs anything).
+
+    `asked` holds (supported projects, their total cost, number of voters) per distinct ballot.
+    """
     served = voters = 0
     realised: dict[Number, Number] = {}
     for named, whole, times in asked:

@@ -33,7 +33,8 @@ def outcomes_of(
 ) -> tuple[list[Outcome], dict[str, str]]:
     """Count a round file under every rule, its own first; return the outcomes and the project names by id.
 
-    `odd` is called with each warning about the file. Raises `Refused` in the same cases as `tally`.
+    `least` lists minimum scores to try; `odd` is called with each warning. Raises `Refused` if the file cannot be
+    read or counted.
     """
     file = read_file(source)
     rule, ties, notes = named(file)

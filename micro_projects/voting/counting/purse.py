@@ -80,7 +80,9 @@ class BudgetState:
     taken: Mapping[str, str] = field(default_factory=dict)
 
     def look(self, terms: Terms, project: str, cost: Number) -> AllocationStep:
-        """Return what would happen to `project` at `cost` if it were considered now, without changing the state."""
+        """Return what a greedy count would do with `project` at `cost` given the remaining budget (funded, too
+        expensive, excluded and so on), without changing the state.
+        """
         if self.stopped_by:
             return AllocationStep(project, "after_stop", self.remaining, by=self.stopped_by)
         for group in terms.groups.get(project, ()):

@@ -36,8 +36,8 @@ def proven_same(reach: Reach, rule: Rule, winners: frozenset[str], no_skip: bool
 
 
 def _may_be_funded(reach: Reach, terms: Terms, funded: list[Project], project: Project) -> bool:
-    """Return whether the winners certainly ranked ahead of `project` leave enough budget and its exclusive groups
-    free.
+    """Return whether a project might still be funded: the winners certainly ranked ahead of it leave enough budget,
+    and none is in its exclusive group.
     """
     left: Number = reach.data.budget
     for winner in funded:
@@ -49,9 +49,10 @@ def _may_be_funded(reach: Reach, terms: Terms, funded: list[Project], project: P
 
 
 def unsettled(reach: Reach, rule: Rule, winners: frozenset[str]) -> list[Project]:
-    """Return the unfunded projects not proven to stay unfunded: the candidates for a counterexample.
+    """Return the unfunded projects that missing or surplus ballots might get funded: those not proven to stay
+    unfunded.
 
-    Under no-skip or with an overshoot allowance, that is every unfunded project not certainly out of the contest.
+    Under no-skip or with an overshoot allowance, that is every unfunded project that may reach the minimum score.
     """
     terms = Terms(False, rule.groups())
     funded = [p for p in reach.data.projects if p.id in winners]
@@ -82,8 +83,8 @@ class _Moments:
         ]
 
     def all_same(self) -> bool:
-        """Return whether every possible ranking gives the same winners; False too if the search exceeds
-        `MOST_MOMENTS`.
+        """Return True if every project ranking that missing or surplus ballots could produce gives the same
+        winners; False if one differs or the search grows too large.
         """
         wanted = sum(1 << n for n, project in enumerate(self.contest) if project.id in self.winners)
         seen = {self._key(0, self.start)}

@@ -59,7 +59,9 @@ def _lots(standing: ScoredRound, purse: BudgetState, terms: Terms, group: list[P
 
 
 def _others(purse: BudgetState, terms: Terms, group: list[Project], used: list[Project]) -> Iterator[Try]:
-    """Yield (order, funded projects) for each move of a project to the front or back that funds other than `used`."""
+    """Yield (order, funded projects) for each move of a tied project to the front or back of `group` that funds a
+    different set than `used`.
+    """
     fit = purse.remaining >= sum(project.cost for project in used)
     if fit and len(used) == len(group):
         return  # The budget covers them all, in any order.

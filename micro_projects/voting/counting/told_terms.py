@@ -88,7 +88,7 @@ def from_comment(text: str, line: int) -> Told | None:
 
 
 def told_of(value: Any, line: int) -> Told:
-    """Parse counting parameters written by `plain`.
+    """Parse a round file's JSON counting parameters: the rule, its settings and tie-breaking.
 
     Raises `Refused`, naming the key, if one is unknown or invalid.
     """
@@ -132,7 +132,7 @@ class _Reader:
     line: int
 
     def _need(self, condition: object, key: str) -> None:
-        """Raise `Refused`, naming the parameter `key`, unless `condition` holds."""
+        """Raise `Refused`, naming the counting parameter `key` of a round file, unless `condition` holds."""
         require(condition, BAD_TERMS, line=self.line, what=key)
 
     def figure(self, key: str, default: Number | None) -> Number | None:

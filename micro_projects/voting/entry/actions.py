@@ -58,7 +58,9 @@ def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
 
 
 def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now: datetime) -> PaperPass:
-    """Insert a finished entry pass and its ballots, without the checks and audit entry of `enter_file`."""
+    """Store an uploaded file of paper ballots as one finished data entry session and return it, without validation
+    or an audit entry.
+    """
     sitting, at = _begin(by, round_, "file", now), bulk.encode_instant(now)
     same = (round_.id, sitting.id, by.id, at)
     rows = [(*same, serial, marks.content, marks.reason) for serial, marks in lines]
@@ -105,10 +107,9 @@ def _enter(
 
 
 def undo(by: Actor, round_: Round, now: datetime, *, shown: str = "") -> str:
-    """Undo the worker's latest entry in their open pass and return its serial.
+    """Undo the worker's latest paper ballot entry in their open session and return the ballot's serial number.
 
-    If `shown` is given, raises `Refused` unless it is that entry's serial, so that a stale page undoes nothing
-    else.
+    If `shown` is given, raises `Refused` unless it is that serial number, so that a stale page undoes nothing else.
     """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
@@ -123,9 +124,9 @@ def undo(by: Actor, round_: Round, now: datetime, *, shown: str = "") -> str:
 
 
 def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
-    """Finish the worker's open entry pass and return its ballot count.
+    """Finish the worker's open session of entering paper ballots and return its ballot count.
 
-    Its entries are then compared and cannot be undone.
+    Its entries are then compared with the second worker's and cannot be undone.
     """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
@@ -138,7 +139,7 @@ def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
 
 
 def close_pass(by: Actor, round_: Round, person_id: int, now: datetime) -> None:
-    """Finish another worker's open entry pass in their absence.
+    """Finish another worker's open session of entering paper ballots in their absence.
 
     Its entries stand, and each still needs a second entry.
     """

@@ -38,13 +38,15 @@ def numbers(round_id: int) -> dict[int, str]:
 
 
 def serial(round_id: int, digits: str) -> PaperSerial | None:
-    """Return the round's serial with these digits, or None if it is unknown or its print run is not yet counted."""
+    """Return the record of the round's paper ballot serial number `digits`, or None if it is unknown or its print
+    run is not yet counted.
+    """
     row = db.session.get(PaperSerial, (round_id, digits))
     return row if row is not None and row.run_id is None else None
 
 
 def open_pass(round_id: int, person_id: int) -> PaperPass | None:
-    """Return the worker's unfinished entry pass, or None."""
+    """Return the worker's unfinished session of entering the round's paper ballots, or None."""
     return db.session.scalar(*_select_open_pass(round_id, person_id))
 
 
@@ -57,7 +59,7 @@ def _select_open_pass(round_id: int, person_id: int) -> Select[PaperPass]:
 
 
 def open_passes(round_id: int) -> int:
-    """Count the round's unfinished entry passes."""
+    """Count the workers' unfinished sessions of entering the round's paper ballots."""
     query = select(func.count()).where(PaperPass.round_id == round_id, PaperPass.finished_at.is_(None))
     return db.session.scalar(query) or 0
 
@@ -90,7 +92,9 @@ class Sheets(NamedTuple):
 
 
 def sheets(round_id: int, person_id: int) -> Sheets:
-    """Load the serial sets needed to validate a worker's uploaded ballots, in one query."""
+    """Return the round's paper ballot serial numbers as four sets: all issued, cancelled, entered by this worker,
+    and entered twice. One query.
+    """
     counted = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.run_id.is_(None))
     read = select(PaperEntry.serial).where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
     lists = (
@@ -104,13 +108,15 @@ def sheets(round_id: int, person_id: int) -> Sheets:
 
 
 def last_of(pass_id: int, limit: int) -> Sequence[PaperEntry]:
-    """Return the latest `limit` entries of an entry pass, newest first, excluding undone ones."""
+    """Return the latest `limit` paper ballots entered in a worker's data entry session, newest first, excluding
+    undone ones.
+    """
     query = select(PaperEntry).where(PaperEntry.pass_id == pass_id, PaperEntry.undone_at.is_(None))
     return db.session.scalars(query.order_by(PaperEntry.id.desc()).limit(limit)).all()
 
 
 def count_of(pass_id: int) -> int:
-    """Count an entry pass's ballots, excluding undone ones."""
+    """Count the paper ballots entered in a worker's data entry session, excluding undone ones."""
     query = select(func.count()).where(PaperEntry.pass_id == pass_id, PaperEntry.undone_at.is_(None))
     return db.session.scalar(query) or 0
 
@@ -125,7 +131,9 @@ class Progress(NamedTuple):
 
 
 def progress(round_id: int) -> list[Progress]:
-    """Return each worker's entry progress, without any ballot content."""
+    """Return, for each worker entering the round's paper ballots, their id, name, ballot count and whether their
+    session is still open.
+    """
     open_ = func.max(PaperPass.finished_at.is_(None).cast(db.Integer))
     query = (
         select(PaperPass.by_id, Person.public_name, func.count(PaperEntry.id), open_)

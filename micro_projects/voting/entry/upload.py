@@ -37,7 +37,7 @@ class Checked:
 
 
 def taken(kept: str) -> list[tuple[str, Marks]]:
-    """Parse the (serial, marks) rows serialised by `Checked.kept`."""
+    """Parse the stored JSON of a validated paper ballot upload back into (serial number, marks) rows."""
     return [(serial, Marks(content, reason)) for serial, content, reason in json.loads(kept)]
 
 

@@ -122,7 +122,7 @@ def _undo(round_: Round, at: datetime) -> None:
 @bp.post("/rounds/<code>/paper/entry/finish")
 @allow("paper.enter")
 def paper_finish_pass(code: str) -> Any:
-    """Finish the current worker's entry pass."""
+    """Finish the current worker's session of entering paper ballots and redirect to the comparison of entries."""
     round_ = round_for(code, "paper.enter")
     with begin_write() as at:
         paper_entry_actions.finish_pass(get_actor(), round_, at)
@@ -132,7 +132,7 @@ def paper_finish_pass(code: str) -> Any:
 @bp.post("/rounds/<code>/paper/entry/close")
 @allow("paper.close_pass")
 def paper_close_pass(code: str) -> Any:
-    """Finish another worker's entry pass on their behalf."""
+    """Finish another worker's session of entering paper ballots on their behalf."""
     round_, whose = round_for(code, "paper.close_pass"), request.form.get("whose", 0, type=int)
     with begin_write() as at:
         paper_entry_actions.close_pass(get_actor(), round_, whose, at)

@@ -57,10 +57,10 @@ TOO_LITTLE = N_(
 
 
 def must_freeze_at(cycle: Cycle, candidates: Sequence[Candidate]) -> datetime | None:
-    """Return when the round freezes even if some proposals are not ready; None if none is ready.
+    """Return when the ballot is finalised (frozen) even if some proposals are not ready; None if none is ready.
 
-    This is `freeze_days` working days after the earliest D2 notice of a ready proposal, and no later than
-    `repeat_by` if proposals returned from a void round.
+    This is the cycle's `freeze_days` working days after the earliest deliberation notice (D2) of a ready proposal,
+    and no later than the deadline for repeating a void round if proposals returned from one.
     """
     posted = [c.standing.d2_at for c in candidates if c.standing.ready and c.standing.d2_at]
     if not posted:
@@ -128,7 +128,9 @@ def leave_excluded(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 
 def waited_out(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> list[Candidate]:
-    """If no proposal is ready, return those released from D2 whose `freeze_days` wait has expired; otherwise none."""
+    """Return the council-approved proposals that did not become ready for the ballot within `freeze_days` working
+    days of their deliberation notice (D2); empty if any proposal is ready.
+    """
     if any(c.standing.ready for c in candidates):
         return []
     let_go = [(c, c.standing.d2_at) for c in candidates if c.standing.state == "advanced" and c.standing.gate]
@@ -235,7 +237,7 @@ def _line(
     group: str,
     opined: opinions.InForce | None,
 ) -> RoundProject:
-    """Build a project's ballot row from the text disclosed in D2, costed at the opinion's price or else the
+    """Build a proposal's ballot row from its publicly posted text, costed at the expert opinion's price or else the
     estimate.
     """
     return RoundProject(

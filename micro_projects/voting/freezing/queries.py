@@ -53,7 +53,9 @@ def without_round(before: datetime) -> Sequence[CycleDue]:
 
 
 def select_without_round(before: Moment) -> Select[int, datetime, int]:
-    """Build the query for `without_round`: (cycle id, start of voting, number of rounds so far)."""
+    """Build the query for open cycles whose voting phase starts by `before` and that have no running or adopted
+    round: (cycle id, start of voting, number of rounds so far).
+    """
     taken = (
         select(func.count())
         .select_from(Round)
@@ -144,9 +146,9 @@ def candidates(cycle_ids: Sequence[int]) -> dict[int, list[Candidate]]:
 def _with_d2(
     cycle_ids: Sequence[int],
 ) -> Sequence[tuple[Proposal, datetime | None, datetime | None, int, bool, bool]]:
-    """Return the cycles' candidate proposals with the status of their latest D2 notice.
+    """Return the cycles' ballot candidates with the status of their latest deliberation notice (D2).
 
-    Each row is (proposal, posted at, released at, open objections, excluded by its group, advancing vote
+    Each row is (proposal, posted at, took effect at, open objections, excluded by its group, council's vote
     published).
     """
     rows = db.session.execute(*_select_with_d2(cycle_ids))
@@ -155,8 +157,9 @@ def _with_d2(
 
 @built_once
 def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
-    """Build the query for the cycles' candidate proposals, with their latest D2 notice and the objections holding
-    it.
+    """Build the query for the cycles' ballot candidates: proposal, when its latest deliberation notice (D2) was
+    posted and took effect, its open objections, whether its group excludes it, and whether the council's vote is
+    published.
     """
     newest = (
         select(func.max(Notice.id))
@@ -193,14 +196,16 @@ def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def _same_text(proposal_ids: Sequence[int]) -> set[int]:
-    """Return the ids of proposals whose current text is that of their latest D2, with no rewrite outstanding."""
+    """Return the ids of proposals whose current text is the one in their latest deliberation notice (D2), with no
+    rewrite outstanding.
+    """
     return set(db.session.scalars(*_select_same_text(proposal_ids)))
 
 
 @built_once
 def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
-    """Build the query for the proposals whose current text is the one in their latest D2, with no step to be
-    repeated.
+    """Build the query for the ids of proposals whose current text is the one in their latest deliberation notice
+    (D2), with no rewrite outstanding.
     """
     newest = (
         select(func.max(DisclosedText.notice_id))

@@ -17,7 +17,7 @@ CHECK = "5 groups"
 
 
 def one_of_each() -> Iterator[Finding]:
-    """Report exclusive groups with more than one funded project."""
+    """Yield a finding for each group of mutually exclusive projects in which more than one is funded."""
     query = (
         select(SubjectRow.code, RoundProject.exclusive_group, func.count())
         .join(SubjectRow, SubjectRow.id == RoundProject.round_id)
@@ -31,7 +31,9 @@ def one_of_each() -> Iterator[Finding]:
 
 
 def as_frozen() -> Iterator[Finding]:
-    """Report rounds whose projects' exclusive groups differ from the frozen terms."""
+    """Yield a finding for each round whose groups of mutually exclusive projects differ from those published before
+    voting.
+    """
     query = select(Round).where(Round.imported.is_(False)).order_by(Round.id)
     for round_ in db.session.scalars(query).all():
         asked = select(RoundProject.code, RoundProject.exclusive_group).where(

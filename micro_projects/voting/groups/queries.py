@@ -53,7 +53,9 @@ def _standing(cycle_id: int) -> Select[ExclusiveGroup, Proposal]:
 
 
 def place_taken() -> ColumnElement[bool]:
-    """Return a SQL condition on `Proposal`: another member of its exclusive group is in a `TAKEN` state."""
+    """Return a SQL condition on `Proposal`: another member of its mutually exclusive group is approved, or was
+    refused and may still be approved on review.
+    """
     own, other = get_alias(ExclusiveMember, "own"), get_alias(ExclusiveMember, "other")
     rival = get_alias(Proposal, "rival")
     query = select(own.group_id).join(other, other.group_id == own.group_id)

@@ -30,9 +30,8 @@ TOO_MANY = Refusal(
 
 
 def require_group(chosen: Collection[str], free: Collection[str], standing: int) -> None:
-    """Raise `Refused` unless at least two proposals are `chosen`, all are `free`, and a group label is left.
-
-    `standing` is the number of active groups.
+    """Raise `Refused` unless a new group of mutually exclusive proposals is valid: at least two are `chosen`, all
+    are among the ungrouped `free` ones, and fewer than 26 groups are active (`standing`).
     """
     require(len(set(chosen)) >= 2, TOO_FEW)
     require(set(chosen) <= set(free), NOT_LISTED)

@@ -99,9 +99,10 @@ def _taken(by: Actor, round_: Round, seat: str, share: Share, now: datetime) -> 
 
 
 def confirm(by: Actor, round_: Round, typed: Sequence[str], now: datetime) -> KeyShare:
-    """Confirm that the trustee has written down their share, by checking the requested words they `typed`.
+    """Confirm that a key trustee has written down their share, by checking the requested words they `typed`; return
+    the share's record.
 
-    Call `forget` after the commit.
+    Raises `Refused` if a word differs. The caller deletes the server's copy after the commit (`forget`).
     """
     permit(by, "round.take_share", round_.place_id, round_.path)
     mine = _mine(by, keeper_queries.shares(round_.id))
@@ -124,7 +125,9 @@ def _mine(by: Actor, shares: Sequence[KeyShare]) -> KeyShare:
 
 
 def forget(round_: Round, seat: str) -> None:
-    """Delete a confirmed share's file after the commit; after the third confirmation, destroy the key too."""
+    """Delete the server's copy of a key share that its trustee has confirmed; after the third confirmation, destroy
+    the round's private key too. Call after the commit.
+    """
     keeper_files.forget(round_.code, seat)
     confirmed = [share for share in keeper_queries.shares(round_.id) if share.confirmed_at]
     if rules.whole(confirmed) and round_.state == "frozen":
@@ -240,7 +243,9 @@ def late(by: Actor, round_: Round, step: str, now: datetime) -> None:
 
 
 def _missing(round_: Round, step: str, now: datetime) -> dict[str, list[int]]:
-    """Map each seat that has not completed `step` to the ids of the people to remind."""
+    """Map each key trustee seat that has not completed `step` ("take" or "return" its share) to the ids of the
+    people to remind.
+    """
     shares = _standing(round_, now)
     found: dict[str, list[int]] = {}
     for seat in rules.SEATS:

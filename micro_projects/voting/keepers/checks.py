@@ -20,8 +20,8 @@ SECRECY = "6 secrecy"
 
 
 def keepers() -> Iterator[Finding]:
-    """Report rounds whose split key stayed on the server, was restored by one person, or had a share returned
-    early.
+    """Yield a finding for each round whose trustee-held ballot key stayed on the server, was restored by one
+    person, or had a share returned before closing.
     """
     splits = {split.round_id: split for split in db.session.scalars(select(KeySplit))}
     query = select(Round).where(Round.keepers.is_(True), Round.public_key.is_not(None)).order_by(Round.id)
@@ -55,7 +55,9 @@ def keepers() -> Iterator[Finding]:
 
 
 def samples() -> Iterator[Finding]:
-    """Report audit samples not drawn over all roll marks, or whose contacted voters are not the first drawn."""
+    """Yield a finding for each audit sample of voters that was not drawn from everyone recorded as voting, or whose
+    contacted voters are not the first drawn.
+    """
     for sample in db.session.scalars(select(MarkSample).order_by(MarkSample.id)):
         places = notices.lot_places(sample.lot_id)
         if {place.code: place.member_id for place in places} != sample_queries.fingerprints(sample.round_id):

@@ -33,7 +33,10 @@ def split(code: str) -> dict[str, Share]:
 
 
 def waiting(code: str, seat: str) -> Share:
-    """Read a seat's unconfirmed share. Raises `Refused` if its file is missing."""
+    """Read from the server's key folder the key share that a trustee has yet to confirm.
+
+    Raises `Refused` if its file is missing.
+    """
     return _read(code, seat, WAITING)
 
 
@@ -48,12 +51,12 @@ def give_up(code: str) -> None:
 
 
 def keep_returned(code: str, seat: str, share: Share) -> None:
-    """Write a returned share to the key folder."""
+    """Write a key share that a trustee has returned to the server's key folder."""
     _keep(code, seat, RETURNED, share)
 
 
 def is_back(code: str, seat: str) -> bool:
-    """Return whether the seat's returned share is in the key folder."""
+    """Return whether the key share returned for this trustee seat is in the server's key folder."""
     return round_keys.path(code, f"{seat}.{RETURNED}").exists()
 
 

@@ -92,7 +92,9 @@ def _round(due: Due) -> tuple[Round, KeySplit | None]:
 
 
 def _ask(due: Due, round_: Round, step: str, now: datetime) -> None:
-    """Remind key trustees of `step`, or report it as overdue if this is the overdue job."""
+    """Remind key trustees to take or return their shares (`step`); if the job is the overdue one, also publish
+    which seats are late.
+    """
     act = actions.late if due.key.endswith(LATE) else actions.remind
     act(CLOCK_ACTOR, round_, step, now)
 

@@ -89,14 +89,16 @@ def _may_take(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tup
 
 
 def _open_to(round_: Round, actor: Actor, free: Iterable[str]) -> list[str]:
-    """Return the `free` seats that the actor may take: they hold the role and have seen no other seat's share."""
+    """Return the `free` key trustee seats that the actor may take: they hold the role and have seen no other seat's
+    share.
+    """
     theirs = [seat for seat in free if actor.holds(frozenset({seat}), round_.path)]
     seen = keeper_queries.seen_by(round_.id, actor.id) if theirs else set()
     return [seat for seat in theirs if seen <= {seat}]
 
 
 def _back(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
-    """Return the returned shares.
+    """Return the key shares that trustees have given back.
 
     If there are two and one's file was lost, omit it, so that the third trustee is asked.
     """
@@ -131,7 +133,9 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 
 def of_former(actor: Actor, round_: Round) -> list[DeskItem]:
-    """Return the task to give back a key share, for a former trustee who no longer has a role that `desk` covers."""
+    """Return the task to give back a key share, as a list of at most one, for a trustee who has since left every
+    trustee role.
+    """
     item = (
         None
         if actor.roles & keeper_rules.ROLES

@@ -90,7 +90,9 @@ def seats(round_: Round, now: datetime) -> list[Seat]:
 
 
 def able(round_: Round, seat: str, now: datetime) -> list[int]:
-    """Return the ids of the people who hold a seat's role in the round's community or above it."""
+    """Return the ids of the people eligible for a key trustee seat: those holding its role in the round's community
+    or above it.
+    """
     return [holder.person_id for holder in people.holders(round_.path, now, (seat,))]
 
 

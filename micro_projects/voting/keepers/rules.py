@@ -86,7 +86,7 @@ def asked(chance: random.Random) -> tuple[int, ...]:
 
 
 def number_of(seat: str) -> int:
-    """Return the index of the seat's share, from 0."""
+    """Return the index, from 0, of the key share that belongs to this trustee seat."""
     return list(SEATS).index(seat)
 
 

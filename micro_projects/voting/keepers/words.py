@@ -78,7 +78,10 @@ def fingerprint(share: Share) -> bytes:
 
 
 def read(typed: str) -> Share:
-    """Parse a typed share and verify its checksum. Raises `Refused`, naming the wrong word if it can be located."""
+    """Parse a typed key share (words or their numbers) into word-list indexes and verify its checksum.
+
+    Raises `Refused`, naming the wrong word if it can be located.
+    """
     pieces = [piece for piece in re.split(r"[\s,.;，。；、]+", typed) if piece]
     share = tuple(read_word(piece, at) for at, piece in enumerate(pieces, start=1))
     require(len(share) == LENGTH, TOO_FEW_WORDS, length=LENGTH, typed=len(share))
@@ -90,7 +93,7 @@ def read(typed: str) -> Share:
 
 
 def read_word(typed: str, at: int) -> int:
-    """Return the list index of a word typed in full, as a prefix or as its number (from 1).
+    """Return the word-list index of one word of a key share, typed in full, as a prefix or as its number (from 1).
 
     Raises `Refused`, naming position `at`, if it is not in the list.
     """
@@ -124,7 +127,9 @@ def _joined(symbols: Sequence[int]) -> int:
 
 
 def _may_be(rest: int, at: int) -> bool:
-    """Return whether a single wrong word at index `at` could produce the checksum difference `rest`."""
+    """Return whether a single wrong word at index `at` of a typed key share could produce the checksum difference
+    `rest`.
+    """
     none = _syndrome((0,) * LENGTH)
     basis: list[int] = []
     for bit in range(_SYMBOL_BITS):

@@ -96,11 +96,11 @@ def ready(round_: Round, sealed: Sequence[Content] | None = None) -> Opened:
 
 
 def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Content] | None = None) -> None:
-    """Store the round's ballots as cast-vote records with random ids and order, and delete the sealed ballots.
+    """Store the round's decrypted ballots as anonymous records with random ids and order, and delete the encrypted
+    ones.
 
-    `rows` is the result of `ready` or `opened`, computed before the transaction. If there are more than `AT_ONCE`
-    sealed ballots, the scheduler continues with `drop_some` and `finish_opening`; the round counts as opened only
-    when the last is gone.
+    `rows` holds ballots decrypted before the transaction. If there are too many to delete at once, the scheduler
+    deletes them in batches; the round counts as opened only when the last is gone.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
@@ -114,9 +114,9 @@ def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Cont
 
 
 def drop_some(round_: Round) -> bool:
-    """Delete one batch of sealed ballots that are no longer needed.
+    """Delete one batch of a round's encrypted ballots that are no longer needed; return whether any were deleted.
 
-    Returns False, deleting nothing, if they are still needed or at most `AT_ONCE` remain.
+    Nothing is deleted if they are still needed or at most one batch remains.
     """
     unneeded = round_.ballots is not None or round_.state == "void" or round_.resolve_by == "council"
     here = SealedBallot.round_id == round_.id
@@ -329,8 +329,8 @@ def _prepare_lot(by: Actor, round_: Round, now: datetime) -> Lot:
 def destroy_key(by: Actor, round_: Round, now: datetime, ahead: Mapping[str, int] | None = None) -> None:
     """Destroy the round's private key, after verifying the stored count again or when nothing will be decrypted.
 
-    Also deletes the sealed ballots of a round that ended undecrypted. `ahead` is a precomputed result of
-    `recounted`.
+    Also deletes the encrypted ballots of a round that ended undecrypted. `ahead` is a precomputed recount of votes
+    per project.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     if round_.state in rules.COUNTED and round_.opened_at is not None:

@@ -19,13 +19,15 @@ _FIGURES = frozenset(
 
 
 def kept(explanation: Explanation) -> str:
-    """Serialise an explanation as JSON with sorted keys; fractions become ``"p/q"`` strings."""
+    """Serialise the explanation of why a project was or was not funded as JSON with sorted keys; fractions become
+    ``"p/q"`` strings.
+    """
     value = as_plain(explanation, _text)
     return json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
 
 
 def read(text: str) -> Explanation:
-    """Parse an explanation serialised by `kept`."""
+    """Parse the stored JSON explanation of why a project was or was not funded."""
     value = _made(json.loads(text))
     value["ties"] = tuple(Tie(**_made(tie)) for tie in value.get("ties", ()))
     if value.get("shares") is not None:

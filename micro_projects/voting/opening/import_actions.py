@@ -100,7 +100,10 @@ def ahead(counted: FileCount, report: Report = lambda done, of: None) -> Ahead:
 
 
 def begin(place: Place, counted: FileCount, now: datetime) -> Round:
-    """Create the imported round and its projects. It stays hidden until `show` is called."""
+    """Create and return the round for an imported file, with its projects but no ballots.
+
+    It stays hidden until the import is complete.
+    """
     round_ = _round(place, counted, now)
     db.session.add(round_)
     db.session.flush()
@@ -197,7 +200,9 @@ def _basis_points(rule: Rule) -> int:
 
 
 def _step(rule: Rule) -> Money:
-    """Return the rule's Add1 increment as `Money`, by default one unit."""
+    """Return the amount by which an Equal Shares rule raises the per-voter budget at each step, as `Money`; by
+    default one currency unit.
+    """
     return _money(1 if rule.step is None else rule.step)
 
 
@@ -207,8 +212,8 @@ def _title(row: Published) -> str:
 
 
 def _tie_rule(counted: FileCount) -> TieRule:
-    """Return the file's tie-breaking rule; a random draw becomes ``file``, because `_in_order` lists projects as
-    drawn.
+    """Return the tie-breaking rule to store for an imported round; a random draw becomes ``file``, because its
+    projects are stored in drawn order.
     """
     rule = counted.count.standing.ties.rule
     return "file" if rule == "lot" else rule

@@ -21,7 +21,9 @@ def of(code: str) -> Iterator[Report]:
     file = _file(code)
 
     def report(done: int, many: int) -> None:
-        """Write the progress to the round's progress file, then call `pause`."""
+        """Write how many of the round's projects have been explained to its progress file, then let other scheduled
+        jobs run.
+        """
         file.parent.mkdir(exist_ok=True)
         file.write_text(f"{done} {many}", encoding="utf-8")
         pause()

@@ -48,9 +48,10 @@ def hand_out(
 def write_issue(
     by: Actor, round_: Round, first: int, last: int, purpose: str, to_id: int, now: datetime
 ) -> PaperIssue:
-    """Insert the hand-out and assign its stubs, without the checks of `hand_out`.
+    """Record that the ballot sheets with stubs `first` to `last` were issued to worker `to_id` and return the
+    record, without permission checks or an audit entry.
 
-    Raises `Refused` if one is unavailable.
+    Raises `Refused` if a sheet is unavailable.
     """
     issue = PaperIssue(
         round_id=round_.id, first=first, last=last, purpose=purpose, to_id=to_id, by_id=by.id, at=now

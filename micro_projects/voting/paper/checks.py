@@ -24,8 +24,8 @@ PAPER = "4 paper"
 
 
 def stubs() -> Iterator[Finding]:
-    """Report rounds whose used stubs differ in number from their paper roll marks, or whose stubs from their
-    serials.
+    """Yield a finding for each round where the used paper ballot stubs and the voters recorded as voting on paper
+    differ in number, or the stubs and serial numbers do.
     """
     marks = _counted(RollMark.round_id, RollMark.channel == "paper")
     used = _counted(PaperStub.round_id, PaperStub.ended == "used")
@@ -40,7 +40,9 @@ def stubs() -> Iterator[Finding]:
 
 
 def fingerprints() -> Iterator[Finding]:
-    """Report rounds whose serials do not match the hash published when their latest print run was counted."""
+    """Yield a finding for each round whose paper ballot serial numbers do not match the hash published when its
+    latest print run was counted.
+    """
     newest = select(func.max(PaperRun.counted_at)).group_by(PaperRun.round_id)
     for run in db.session.scalars(select(PaperRun).where(PaperRun.counted_at.in_(newest))):
         known = serials_hash(run.salt or b"", paper_sheet_queries.serials(run.round_id))
@@ -54,8 +56,8 @@ def fingerprints() -> Iterator[Finding]:
 
 
 def readings() -> Iterator[Finding]:
-    """Report ballots entered twice by one person or settled by one who entered them, and wrong invalid-ballot
-    counts.
+    """Yield a finding for each paper ballot entered twice by one person or ruled on by someone who entered it, and
+    for each wrong count of invalid ballots.
     """
     query = (
         select(PaperSettlement.round_id, PaperSettlement.serial)
@@ -101,9 +103,10 @@ def _counted(column: Any, condition: ColumnElement[bool]) -> Counter[int]:
 
 
 def _published(round_id: int) -> set[str]:
-    """Return the serial hashes in the round's log since the last redacted entry.
+    """Return the hashes of paper ballot serial numbers published in the round's public log since the last redacted
+    entry.
 
-    Tampering is left to invariant 12.
+    Unparsable entries are skipped; the log's own check reports them.
     """
     query = (
         select(ContentPart.body)

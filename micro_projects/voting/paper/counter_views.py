@@ -52,7 +52,9 @@ def paper_hand_in(code: str) -> Any:
     chosen = request.form.get("voter", "")
 
     def hand_in(at: datetime) -> bool:
-        """Register the submitted ballot stub for the selected voter."""
+        """Register the submitted paper ballot stub for the selected voter; return whether it replaced their
+        electronic ballot.
+        """
         entry = require_found(paper_sheet_queries.voter(round_, chosen), paper_rules.NO_ENTRY)
         number = paper_numbers.read_stub(form.stub.data or "", round_.code)
         return paper_actions.hand_in(get_actor(), round_, entry, number, form.press.data or "", at)

@@ -44,7 +44,9 @@ class Entered(NamedTuple):
 
 
 def account(round_id: int) -> PaperAccount:
-    """Return the round's sheet totals, in one query."""
+    """Return how many of the round's paper ballot sheets were printed, handed out, used, spoiled, returned and are
+    missing. One query.
+    """
     return PaperAccount(*map(int, db.session.execute(*_account(round_id)).one()))
 
 
@@ -56,7 +58,9 @@ def _account(round_id: int) -> Select[*tuple[int, ...]]:
 
 @cache
 def sums() -> tuple[ColumnElement[int], ...]:
-    """Return the SQL aggregates over `PaperStub` that make up a `PaperAccount`."""
+    """Return the SQL aggregates that count paper ballot sheets: printed, handed out, used, spoiled, returned and
+    missing.
+    """
     out = PaperStub.issue_id.is_not(None)
     conditions = [PaperStub.ended == end for end in ("used", "spoiled", "returned")]
     return (func.count(), *(_number_of(c) for c in (out, *conditions, and_(out, PaperStub.ended == ""))))
@@ -68,10 +72,11 @@ def _number_of(condition: ColumnElement[bool]) -> ColumnElement[int]:
 
 
 def entered(round_id: int, *, shown: bool = False) -> Entered:
-    """Return the round's paper entry totals.
+    """Return the counts of the round's twice-entered paper ballots (valid, invalid, disputed) and of those still to
+    be entered.
 
-    With `shown` (for display), open passes are excluded, so that a worker cannot adjust entries to match the
-    other's.
+    With `shown` (for display), unfinished entry sessions are excluded, so that a worker cannot adjust entries to
+    match the other's.
     """
     twice, valid, invalid = map(int, db.session.execute(*_entered(round_id, shown=shown)).one())
     return Entered(valid, invalid, twice - valid - invalid, account(round_id).used - twice)

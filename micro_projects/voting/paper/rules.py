@@ -253,5 +253,5 @@ def batches(first: int, sheets: int) -> list[tuple[int, int]]:
 
 
 def against_the_form(no: Refusal) -> Refusal:
-    """Reword a ballot validation error for a worker who is entering someone else's paper ballot."""
+    """Return a ballot validation error reworded for a worker who is entering someone else's paper ballot."""
     return Refusal(no.code, _AGAINST.get(no.code, no.why), _AGAINST_NEXT, 422)

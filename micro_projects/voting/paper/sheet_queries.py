@@ -197,6 +197,6 @@ def voter(round_: Round, code: str) -> RollEntry | None:
 
 
 def handed_in(round_id: int) -> int:
-    """Count the round's roll marks for paper ballots."""
+    """Count the round's voters who are recorded as having handed in a paper ballot."""
     query = select(func.count()).where(RollMark.round_id == round_id, RollMark.channel == "paper")
     return db.session.scalar(query) or 0

@@ -97,7 +97,10 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def _leave_to_council(by: Actor, round_: Round, words: str, voted: int, now: datetime) -> None:
-    """Hand the round's decision to the council and publish why; discard the sealed ballots if too few voted."""
+    """Hand the round's decision to the council and publish why.
+
+    If few people voted, also delete the encrypted ballots now; otherwise the scheduler does.
+    """
     round_.resolve_by = "council"
     journal.write_audit_entry(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
     if few_voted(round_):
@@ -116,8 +119,8 @@ def note_difference(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def lengthen(by: Actor, round_: Round, now: datetime) -> bool:
-    """Extend the explanation deadline by any days lost to an outage and publish it again; return whether it was
-    extended.
+    """Extend the deadline for explaining a round's ballot count discrepancy by any days lost to an outage and
+    publish it again; return whether it was extended.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     first = reconcile_queries.first_found(round_.id)
@@ -155,9 +158,10 @@ def _ask_why(
 
 
 def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -> None:
-    """Record and publish the written explanation of each difference; `words` maps piles to text.
+    """Record and publish the written explanation of each ballot count discrepancy; `words` maps the count concerned
+    (``sealed``, ``paper`` or ``sheets``) to its text.
 
-    Raises `Refused` after the deadline or if a differing pile has no text.
+    Raises `Refused` after the deadline or if a discrepancy has no text.
     """
     permit(by, "round.explain", round_.place_id, round_.path)
     known = reconcile_queries.in_force(round_.id)
@@ -183,8 +187,8 @@ def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -
 
 
 def note_overdue(by: Actor, round_: Round, step: str, until: datetime, now: datetime) -> None:
-    """Publish that `step` ("entering" or "explaining") missed its deadline `until`, and notify the responsible
-    staff.
+    """Publish that a round missed its deadline `until` for entering paper ballots (`step` "entering") or explaining
+    a count discrepancy ("explaining"), and notify the responsible staff.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     if step == "explaining":
@@ -210,10 +214,10 @@ def judged(round_: Round) -> Verdict:
 
 
 def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None) -> None:
-    """Store and publish whether the round's difference could change a winner; if not, notify the proposals'
-    authors.
+    """Store and publish whether the round's missing or surplus ballots could change a winner; if not, notify the
+    proposals' authors of the result.
 
-    `ahead` is the result of `judged`, computed before the transaction.
+    `ahead` is the verdict, if computed before the transaction.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     lines = reconcile_queries.account(round_.id)
@@ -252,8 +256,8 @@ def _judged(verdict: Verdict) -> str:
 
 
 def _witness(found: Assignment | None) -> dict[str, Any] | None:
-    """Convert a counterexample to its stored, public form: the supposed ballots, the number removed and the
-    winners.
+    """Convert an example of how missing or surplus ballots could change the winners to its public dict: the
+    supposed ballots, the number removed and the winners. None stays None.
     """
     if found is None:
         return None

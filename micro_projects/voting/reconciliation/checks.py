@@ -20,9 +20,8 @@ ONE_BALLOT = "4 one ballot"
 
 
 def reconciled() -> Iterator[Finding]:
-    """Report opened rounds whose marks, ballots and reconciled totals disagree without an explanation.
-
-    Also reports rounds adopted with a difference that could change a winner.
+    """Yield a finding for each decrypted round whose numbers of voters, ballots and reconciled totals disagree
+    without an explanation, or that was adopted with a discrepancy that could change a winner.
     """
     accounts, channels = _accounts(), _channels()
     every = select(Round, SubjectRow.code).join(SubjectRow, SubjectRow.id == Round.id)
@@ -76,7 +75,9 @@ def _harmless(round_: Round, differs: list[Line]) -> bool:
 
 
 def beside_paper() -> Iterator[Finding]:
-    """Report voters who have a sealed ballot although they handed in a paper one."""
+    """Yield a finding for each round in which voters who handed in a paper ballot still have an encrypted
+    electronic one.
+    """
     query = (
         select(SubjectRow.code, func.count())
         .join(RollMark, RollMark.round_id == SubjectRow.id)

@@ -24,9 +24,10 @@ class ExplainForm(Form):
 
     @classmethod
     def asking(cls, piles: Collection[str], known: str = "") -> ExplainForm:
-        """Build the form with fields only for `piles`.
+        """Build the form for explaining ballot count discrepancies, with fields only for the counts in `piles`
+        (``sealed``, ``paper``, ``sheets``).
 
-        `known` prefills the sheets field with the note left at the end of entry.
+        `known` prefills the sheets field with the note left at the end of paper entry.
         """
         form = cls(data={"sheets": known})
         for pile in PILES:
@@ -35,5 +36,7 @@ class ExplainForm(Form):
         return form
 
     def words(self) -> dict[str, str]:
-        """Return the entered explanations by pile."""
+        """Return the entered explanations of ballot count discrepancies, keyed by the count concerned (``sealed``,
+        ``paper`` or ``sheets``).
+        """
         return {name: field.data for name, field in self._fields.items() if name in PILES}

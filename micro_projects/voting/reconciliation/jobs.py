@@ -137,7 +137,9 @@ def _round(due: Due) -> Round:
 
 
 def reconcile(due: Due, now: datetime) -> None:
-    """Reconcile the due round."""
+    """Run the scheduled job that checks a closed round's ballots against its voters, marks it reconciled and
+    publishes the totals.
+    """
     reconcile_actions.reconcile(CLOCK_ACTOR, _round(due), now)
 
 

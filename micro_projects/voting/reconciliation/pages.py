@@ -49,12 +49,14 @@ class Page:
 
     @property
     def differs(self) -> list[Line]:
-        """The piles whose counts differ."""
+        """The reconciliation counts (electronic ballots, paper ballots, blank sheets) whose expected and actual
+        numbers differ.
+        """
         return differing(self.lines)
 
     @property
     def open(self) -> bool:
-        """Whether an explanation is awaited and not yet overdue."""
+        """Whether a written explanation of a ballot count discrepancy is awaited and not yet overdue."""
         ended = self.void or any(row.explained_at or row.overdue_at for row in self.known)
         return bool(self.known) and not ended
 
@@ -90,7 +92,9 @@ def page(round_: Round) -> Page:
 
 
 def _row(line: Line) -> dict[str, Any]:
-    """Return the display row comparing a pile's expected and actual ballot counts."""
+    """Return the display row comparing the expected and actual number of one kind of ballot (electronic, paper or
+    blank sheets).
+    """
     if not line.differs:
         verdict = _("一致")
     elif line.missing:

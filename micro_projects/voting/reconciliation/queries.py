@@ -44,7 +44,9 @@ def _too_few(round_: Round, voted: int | None) -> bool:
 
 
 def lines(round_: Round) -> list[Line]:
-    """Compute the current expected and actual count of each pile, for a closed round that is not yet decrypted."""
+    """Compute the expected and actual number of electronic ballots and, if used, of paper ballots and blank sheets,
+    for a closed round that is not yet decrypted.
+    """
     marks = queries.turnout(round_.id)
     on_paper = marks.pop("paper", 0)
     query = select(func.count()).select_from(SealedBallot).where(SealedBallot.round_id == round_.id)
@@ -64,18 +66,25 @@ def none_valid(round_: Round, found: Sequence[Line]) -> bool:
 
 
 def account(round_id: int) -> list[Line]:
-    """Return each pile's counts as stored at reconciliation; empty before it."""
+    """Return the expected and actual numbers of the round's electronic ballots, paper ballots and blank sheets, as
+    stored at reconciliation; empty before it.
+    """
     query = select(RoundAccount).where(RoundAccount.round_id == round_id).order_by(RoundAccount.pile.desc())
     return [Line(row.pile, row.expected, row.actual) for row in db.session.scalars(query)]
 
 
 def in_force(round_id: int) -> Sequence[RoundDifference]:
-    """Return the round's current differences, excluding superseded ones."""
+    """Return the round's recorded discrepancies between expected and actual ballot counts, excluding superseded
+    ones.
+    """
     return known([round_id])[round_id]
 
 
 def first_due(round_id: int) -> datetime | None:
-    """Return the deadline of the round's first difference, or None. Later differences get no extra time."""
+    """Return the deadline for explaining the round's first ballot count discrepancy, or None.
+
+    Later discrepancies get no extra time.
+    """
     return db.session.scalar(
         select(func.min(RoundDifference.due_at)).where(RoundDifference.round_id == round_id)
     )
@@ -89,13 +98,18 @@ def last_due(round_id: int) -> datetime | None:
 
 
 def first_found(round_id: int) -> RoundDifference:
-    """Return the round's first difference, which started the period for explaining."""
+    """Return the round's first recorded ballot count discrepancy, which started the period for explaining.
+
+    It must exist.
+    """
     query = select(RoundDifference).where(RoundDifference.round_id == round_id)
     return db.session.scalars(query.order_by(RoundDifference.id).limit(1)).one()
 
 
 def was_overdue(round_id: int) -> bool:
-    """Return whether a difference was published as overdue; the round can then only be voided."""
+    """Return whether the explanation of a ballot count discrepancy was published as overdue; the round can then
+    only be voided.
+    """
     return bool(db.session.scalar(select(_overdue(round_id))))
 
 
@@ -105,7 +119,9 @@ def _overdue(round_id: object) -> Exists:
 
 
 def same(rows: Sequence[RoundDifference], found: Sequence[Line]) -> bool:
-    """Return whether the recorded differences `rows` match the differing piles in `found`."""
+    """Return whether the recorded ballot count discrepancies `rows` are exactly those in the current counts
+    `found`.
+    """
     kept = {(row.pile, row.expected, row.actual) for row in rows}
     return kept == {(line.pile, line.expected, line.actual) for line in differing(found)}
 
@@ -194,7 +210,7 @@ def entering() -> list[Entering]:
 
 
 def known(round_ids: Collection[int]) -> dict[int, list[RoundDifference]]:
-    """Return the current differences by round id, in at most one query."""
+    """Return the recorded ballot count discrepancies that are not superseded, by round id, in at most one query."""
     found: dict[int, list[RoundDifference]] = {round_id: [] for round_id in round_ids}
     query = select(RoundDifference).where(
         RoundDifference.round_id.in_(round_ids), RoundDifference.superseded_at.is_(None)
@@ -213,7 +229,9 @@ def unproven() -> Sequence[Round]:
 
 
 def held() -> Sequence[tuple[Round, int]]:
-    """Return (round, number of earlier motions) for rounds that can only be voided and have no pending motion."""
+    """Return (round, number of earlier motions to void it) for rounds with no pending motion that can only be
+    voided: a ballot count discrepancy could change a winner or went unexplained.
+    """
     could = exists().where(RoundProof.round_id == Round.id, RoundProof.could)
     return _unmoved(Round.state.in_(("entering", "counted")), or_(could, _overdue(Round.id)))
 
@@ -263,7 +281,7 @@ def unexplained() -> Sequence[RoundDifference]:
 
 
 def to_explain() -> dict[Round, datetime]:
-    """Map each round with an unexplained difference to its deadline. One query."""
+    """Map each round with an unexplained ballot count discrepancy to the deadline for explaining it. One query."""
     return {row[0]: row[1] for row in db.session.execute(*_to_explain())}
 
 

@@ -89,7 +89,7 @@ class Line:
 
 
 def differing(lines: Collection[Line]) -> list[Line]:
-    """Return the piles whose actual count differs from the expected one."""
+    """Return the ballot reconciliation lines whose actual count differs from the expected one."""
     return [line for line in lines if line.differs]
 
 
@@ -102,5 +102,7 @@ def in_question(lines: Collection[Line]) -> tuple[int, int]:
 
 
 def figures(line: Line) -> dict[str, str | int]:
-    """Return a pile's counts in their published form."""
+    """Return one ballot reconciliation line as a dict for the public log: what was counted (``pile``), expected and
+    actual.
+    """
     return {"actual": line.actual, "expected": line.expected, "pile": line.pile}

@@ -265,7 +265,9 @@ def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> N
 
 
 def _end(by: Actor, faulty: Sequence[Proposal], now: datetime) -> None:
-    """Mark proposals that were never rewritten as not funded, and send the notifications."""
+    """Mark as not funded the proposals that were never rewritten after an upheld objection, and notify their
+    authors.
+    """
     with batch_notifications():
         take_each(faulty, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in faulty:
@@ -273,12 +275,16 @@ def _end(by: Actor, faulty: Sequence[Proposal], now: datetime) -> None:
 
 
 def lacks_roots(round_: Round) -> bool:
-    """Return whether residents could vote in the round and its Merkle roots are not yet fixed."""
+    """Return whether residents could vote in the round and the Merkle roots of its voters and encrypted ballots are
+    not yet stored.
+    """
     return round_.public_key is not None and round_.sealed_root is None
 
 
 def fix_void(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None) -> None:
-    """Fix and publish the Merkle roots of a round that was voided with too many ballots to do so at once."""
+    """Compute, store and publish the Merkle roots of who voted and of the encrypted ballots, for a round that was
+    voided with too many ballots to do so at once.
+    """
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "void" and lacks_roots(round_), rules.NOT_ROUND_YET)
     fix_roots(round_, ahead)
@@ -325,7 +331,7 @@ def post_result(
 
 
 def _sentence(round_: Round) -> Sentence:
-    """Build the sentence summarising a round's result for its D3 notice."""
+    """Build the sentence summarising a round's result for its public result notice (D3)."""
     winners, spent = _outcome(round_)
     facts: dict[str, Any] = {
         "round": round_.code,

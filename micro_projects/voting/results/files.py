@@ -151,7 +151,9 @@ def resolved(round_: Round, lines: Sequence[queries.ResultRow], said: Voice) -> 
 
 
 def voice(translate: Translate, lines: Sequence[queries.ResultRow], money: type[Money] = Money) -> Voice:
-    """Build the `Voice` for a round's explanations: its language, money format and project titles."""
+    """Build the formatter for a round's result explanations, from a translation function, the money format and the
+    project titles.
+    """
     titles = {line.project.code: line.project.title for line in lines}
     return Voice(translate, lambda fen: str(money(int(fen))), titles)
 
@@ -170,7 +172,9 @@ ATTACHED = ("explanations", "result.json", "records.csv", "round.json", "records
 
 
 def attachments(round_: Round) -> Attachments:
-    """Build the files attached to D3: always the explanations, and the records if there are enough to publish."""
+    """Build the files attached to a round's result notice (D3), as name → (media type, content): always the
+    explanations, and the anonymous ballots if there are enough to publish.
+    """
     if round_.ballots is None:
         lines = queries.result(round_.id)
         reasons = resolved(round_, lines, voice(str, lines))

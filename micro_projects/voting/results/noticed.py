@@ -28,8 +28,10 @@ class Noticed(NamedTuple):
 
 
 def of(round_: Round) -> Noticed:
-    """Load the round's latest D3 notice and redacted parts in one query; empty, with no query, unless it is
-    adopted.
+    """Return the round's latest result notice (D3), the names of its redacted attachments and any system outages
+    not yet made up for.
+
+    One query; empty, with no query, unless the result is adopted.
     """
     rows = db.session.execute(*_of(round_.id)).all() if round_.state == "adopted" else []
     withheld = {name for _notice, name, _outage in rows if name}
@@ -39,7 +41,9 @@ def of(round_: Round) -> Noticed:
 
 @built_once
 def _of(round_id: int) -> Select[Notice, str | None, Outage | None]:
-    """Build the query for a round's D3 notices, newest first, with redacted part names and unaccounted outages."""
+    """Build the query for a round's result notices (D3), newest first, with the names of redacted attachments and
+    system outages not yet made up for.
+    """
     of_entry = and_(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index)
     return (
         select(Notice, Nullable(ContentPart.name), Nullable(Outage))
@@ -53,5 +57,5 @@ def _of(round_id: int) -> Select[Notice, str | None, Outage | None]:
 
 
 def require_public(round_: Round, part: str) -> None:
-    """Raise `Refused` (410) if this part of the round's result notice is redacted."""
+    """Raise `Refused` (410) if the attachment named `part` is redacted in the round's result notice."""
     require(part not in of(round_).withheld, WITHHELD)

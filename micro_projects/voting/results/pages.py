@@ -64,17 +64,17 @@ class Row:
 
     @property
     def shares(self) -> Shares | None:
-        """Its Equal Shares figures, or None under other rules."""
+        """The project's Method of Equal Shares figures, or None under other counting rules."""
         return self.plain.shares if self.plain else None
 
     @property
     def differs(self) -> bool:
-        """Whether the imported file's official result for it differs from this count."""
+        """Whether this count funds the project differently from the imported file's official result."""
         return (self.official == "1") != self.funded
 
     @property
     def payers(self) -> int:
-        """The number of voters who paid towards it under Equal Shares."""
+        """The number of voters who paid towards the project under Equal Shares; 0 under other rules."""
         return (self.shares.full or 0) + (self.shares.part or 0) if self.shares else 0
 
 

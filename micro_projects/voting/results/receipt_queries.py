@@ -32,7 +32,9 @@ class Recorded(NamedTuple):
 
 
 def recorded(person_id: int) -> Sequence[Recorded]:
-    """Return the latest 100 rounds with this person on the frozen roll, and whether they voted. One query."""
+    """Return (round, community name, channel of their ballot or None) for the latest 100 rounds in which this
+    person could vote. One query.
+    """
     query = (
         select(Round, Place.name, channel_of(Round.id, RoundVoter.entry_id))
         .join(RoundVoter, RoundVoter.round_id == Round.id)

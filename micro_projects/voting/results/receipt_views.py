@@ -62,7 +62,9 @@ def look_up(code: str) -> Any:
 
 
 def _shown(round_: Round, found: tuple[str, str] | None) -> dict[str, Any]:
-    """Return the template data for a found record; its id is empty if none was found."""
+    """Return the template data for a ballot looked up by its receipt: the record id (empty if none was found) and
+    the chosen titles with points.
+    """
     if found is None:
         return {"id": "", "lines": []}
     id_, content = found

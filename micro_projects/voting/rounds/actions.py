@@ -124,9 +124,10 @@ def open_round(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = None) -> None:
-    """Close the round and publish both Merkle roots, or extend it: first for outages, then once for low turnout.
+    """Close voting and publish the Merkle roots of who voted and of the encrypted ballots, or extend it: first for
+    outages, then once for low turnout.
 
-    `ahead` is the result of `roots.figure`, computed before the transaction.
+    `ahead` holds the roots, if computed before the transaction.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     require(now >= round_.closes_at, rules.NOT_ROUND_YET)
@@ -155,14 +156,18 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
 
 
 def fix_roots(round_: Round, ahead: Roots | None = None) -> None:
-    """Store the Merkle roots of the roll marks and the sealed ballots, before any ballot is decrypted."""
+    """Store on the round the Merkle roots of who voted and of the encrypted ballots, before any ballot is
+    decrypted. `ahead` is reused if still current.
+    """
     found = still(round_, ahead)
     round_.mark_root, round_.sealed_root = found.marks, found.ballots
     db.session.flush()
 
 
 def roots(round_: Round) -> dict[str, str]:
-    """Return the round's two Merkle roots in hex, for publication."""
+    """Return the round's Merkle roots of who voted (``mark_root``) and of the encrypted ballots (``sealed_root``)
+    in hex, for publication.
+    """
     assert round_.mark_root is not None
     assert round_.sealed_root is not None
     return {"mark_root": round_.mark_root.hex(), "sealed_root": round_.sealed_root.hex()}
@@ -175,7 +180,9 @@ def enter(by: Actor, round_: Round, now: datetime) -> None:
 
 
 def few_voted(round_: Round) -> bool:
-    """Return whether at most `FEW` voted, so that ending the round can delete its ballots without the scheduler."""
+    """Return whether at most 500 people voted, so that ending the round can delete its ballots at once instead of
+    leaving that to the scheduler.
+    """
     return sum(queries.turnout(round_.id).values()) <= FEW
 
 

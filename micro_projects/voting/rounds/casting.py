@@ -68,7 +68,8 @@ def seal(
     *,
     sheet: str = "",
 ) -> Sealed:
-    """Validate and encrypt a ballot for the voter `mine`, without writing it.
+    """Validate and encrypt a ballot for the voter whose status is `mine`; return it with its receipt, without
+    writing it.
 
     Raises `Refused` if it cannot be cast.
     """
@@ -85,7 +86,8 @@ def seal(
 
 
 def write(ballots: Iterable[Sealed]) -> None:
-    """Write the roll marks and sealed ballots, replacing earlier ones; for a repeated voter, the last wins.
+    """Store the encrypted ballots and record their voters as having voted, replacing earlier ballots; for a
+    repeated voter, the last wins.
 
     Rows are written in voter order to avoid deadlocks.
     """
@@ -98,7 +100,9 @@ _SEALED = ("round_id", "entry_id", "sealed", "salt")
 
 
 def _repeated(round_id: int, entry_id: int, sheet: str) -> str:
-    """Derive a receipt code from the voter and `sheet`, so that a resubmission gets the same one; "" if no `sheet`."""
+    """Derive a ballot receipt code from the voter and the review page's token `sheet`, so that a resubmission gets
+    the same one; "" if there is no token.
+    """
     key: str = current_app.extensions["settings"].secret_key
     return receipts.repeated(key, round_id, entry_id, sheet) if sheet else ""
 

@@ -100,14 +100,18 @@ NOBODY = Mine(False, None)
 
 
 def mine(round_id: int, entry_id: int) -> Mine:
-    """Return a roll entry's voting status in the round, or `NOBODY`. One query."""
+    """Return whether a roll entry may vote in the round, and the channel of its recorded ballot, if any.
+
+    One query.
+    """
     return _mine(_MINE, {"round_id": round_id, "entry_id": entry_id})
 
 
 def mine_of(round_id: int, person_id: int | None) -> Mine:
-    """Return a person's voting status in the round, or `NOBODY`.
+    """Return whether a person may vote in the round, the channel of their recorded ballot, if any, and the roll
+    entry they vote under.
 
-    It uses the frozen roll, so later removals do not apply.
+    It uses the roll as frozen for the round, so later removals do not apply.
     """
     if person_id is None:
         return NOBODY

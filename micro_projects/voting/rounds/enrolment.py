@@ -70,7 +70,9 @@ def _voters(entries: str) -> int:
 
 
 def note(round_: Round, roll: Listed) -> None:
-    """Store the snapshot as the round's roll; for a small roll, write the voter rows immediately."""
+    """Store the snapshot of eligible voters as the round's roll; for a small roll, write the individual voter rows
+    immediately.
+    """
     bulk.insert_rows(
         RoundEnrolment, "round_id part entries", [(round_.id, *one) for one in roll.parts.items()]
     )
@@ -79,7 +81,8 @@ def note(round_: Round, roll: Listed) -> None:
 
 
 def write_some(round_: Round) -> bool:
-    """Write the voter rows of the next pending batch; return False if none is left.
+    """Expand the next batch of a round's voter roll snapshot into individual voter rows; return True, or False if
+    no batch was left.
 
     A household votes under its lowest entry id, so that row is always written before its members'.
     """
@@ -120,9 +123,10 @@ def waiting() -> dict[int, int]:
 
 
 def frozen_on(person_id: int) -> dict[str, tuple[int, int, bool, bool]]:
-    """Return the person's votes in rounds not yet closed, by round code.
+    """Return the person's right to vote in each round not yet closed, by round code.
 
-    Each is (their entry id, the entry id it votes under, whether the vote is shared, whether it is cast).
+    Each is (their roll entry id, the entry id it votes under, whether the ballot is shared with a household,
+    whether it is cast).
     """
     found = {}
     for entry in db.session.scalars(select(RollEntry).where(RollEntry.person_id == person_id)).all():

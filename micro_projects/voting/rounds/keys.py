@@ -50,7 +50,8 @@ def destroy(code: str) -> None:
 def note_end(round_: Round) -> None:
     """Record the round's final Merkle roots in the key folder, if it has key trustees.
 
-    Their paper shares outlive the key, so `is_lost` uses this to detect a restored round with different ballots.
+    Their paper shares outlive the key, so this file is how a round restored from a backup with different ballots is
+    detected.
     """
     if round_.keepers and round_.public_key is not None:
         _end(round_).parent.mkdir(parents=True, exist_ok=True, mode=0o700)
@@ -93,5 +94,5 @@ def _end(round_: Round) -> Path:
 
 
 def _roots(round_: Round) -> bytes:
-    """Return the round's roll mark root and sealed ballot root, concatenated."""
+    """Return the round's Merkle roots of who voted and of the encrypted ballots, concatenated."""
     return (round_.mark_root or b"") + (round_.sealed_root or b"")

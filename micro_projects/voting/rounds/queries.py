@@ -114,7 +114,7 @@ def with_key(*states: str) -> Sequence[Round]:
 
 
 def without_notice(*states: str) -> Sequence[Round]:
-    """Return the rounds in these states that have no D3 notice yet, excluding imported ones."""
+    """Return the rounds in these states that have no result notice (D3) yet, excluding imported ones."""
     query = select(Round).where(Round.state.in_(states), WITHOUT_NOTICE)
     return db.session.scalars(query.order_by(Round.id)).all()
 
@@ -203,7 +203,9 @@ def proposals_of(round_id: int) -> Sequence[Proposal]:
 
 
 def marks_for_root(round_id: int) -> Sequence[tuple[str, str, bytes]]:
-    """Return (roll entry's random code, channel, salt) for each roll mark: the input to the mark root."""
+    """Return (roll entry's random code, channel, salt) for each voter recorded as having voted: the input to the
+    round's published Merkle root.
+    """
     query = select(RollEntry.code, RollMark.channel, RollMark.salt)
     query = query.join(RollEntry, RollEntry.id == RollMark.entry_id).where(RollMark.round_id == round_id)
     return [(row[0], row[1], row[2]) for row in db.session.execute(query)]
@@ -321,7 +323,7 @@ def _on_ballot_of(proposal_id: int) -> Executable:
 
 
 def notice_of(round_id: int) -> Notice | None:
-    """Return the round's latest D3 notice, or None."""
+    """Return the round's latest result notice (D3), or None."""
     return db.session.scalars(*_notice_of(round_id)).first()
 
 
@@ -334,7 +336,9 @@ def _notice_of(round_id: int) -> Select[Notice]:
 
 
 def noticed_by(proposal_id: int, notice_id: int) -> int | None:
-    """Return the id of the round that a D3 notice concerns: the proposal's latest round posted by then, or None."""
+    """Return the id of the round that a result notice (D3) concerns: the proposal's latest round posted by then, or
+    None.
+    """
     return db.session.scalar(*_select_noticed_by(proposal_id, notice_id))
 
 

@@ -34,8 +34,9 @@ class Receipt:
 
 
 def new(word: str, code: str = "") -> Receipt:
-    """Create a receipt for the voter's check `word` (may be empty), with a random code or the `code` from
-    `repeated`.
+    """Create a ballot receipt: the code shown to the voter, and its hash with their optional check `word`.
+
+    The code is random unless `code` is given.
     """
     plain = code or base32.generate_code(LENGTH)
     return Receipt(base32.grouped(plain, 4), hash_of(plain, word))
@@ -63,7 +64,8 @@ def is_whole(code: str) -> bool:
 
 
 def hash_of(code: str, word: str) -> str:
-    """Return the hex hash that the record for this code and word carries.
+    """Return the hex hash of a ballot receipt code and the voter's check word, by which their published ballot is
+    found.
 
     Spaces, dashes and case in the code are ignored.
     """

@@ -27,9 +27,9 @@ class Roots:
 
 
 def figure(round_: Round) -> Roots:
-    """Compute the round's current mark and ballot roots.
+    """Compute the round's current Merkle roots of who voted and of the encrypted ballots.
 
-    Salts are read first, so that `still` detects any later change.
+    The rows' salts are read first and returned too, so that any later change can be detected.
     """
     salts = _salts(round_.id)
     marks = _root(
@@ -41,15 +41,15 @@ def figure(round_: Round) -> Roots:
 
 
 def still(round_: Round, ahead: Roots | None) -> Roots:
-    """Return the precomputed roots `ahead` if they are still current, else recompute them.
+    """Return the round's precomputed Merkle roots `ahead` if no ballot has changed since, else recompute them.
 
-    Every cast or hand-in draws a new salt, so equal salts mean that nothing changed.
+    Every ballot cast or handed in draws a new salt, so equal salts mean that nothing changed.
     """
     return ahead if ahead is not None and ahead.salts == _salts(round_.id) else figure(round_)
 
 
 def _salts(round_id: int) -> Salts:
-    """Return the salts of a round's roll marks and of its sealed ballots, each in roll entry order."""
+    """Return the salts of a round's who-voted records and of its encrypted ballots, each in roll entry order."""
     marks = select(RollMark.salt).where(RollMark.round_id == round_id).order_by(RollMark.entry_id)
     ballots = select(SealedBallot.salt).where(SealedBallot.round_id == round_id)
     db.session.flush()

@@ -275,7 +275,7 @@ class EveryDay(Calendar):
     """A calendar for voting periods, in which weekends and holidays count like other days."""
 
     def is_working_day(self, day: date) -> bool:
-        """Return True for every day."""
+        """Return True for every day: in a voting period, weekends and holidays count too."""
         return True
 
 

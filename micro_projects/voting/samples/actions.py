@@ -51,9 +51,10 @@ ASKED_HOME = N_(
 
 
 def marks(round_: Round) -> Mapping[str, int] | None:
-    """Return each roll mark's hash → roll entry id, or None before closing.
+    """Return the population for an audit sample of voters: the salted hash of each who-voted record → its roll
+    entry id. None before closing.
 
-    Marks are then immutable, so no lock is needed.
+    The records are then immutable, so no lock is needed.
     """
     return Population(sample_queries.fingerprints(round_.id)) if round_.state in rules.AFTER else None
 
@@ -61,10 +62,10 @@ def marks(round_: Round) -> Mapping[str, int] | None:
 def draw(
     by: Actor, round_: Round, size: int, now: datetime, ahead: Mapping[str, int] | None = None
 ) -> MarkSample:
-    """Create an audit sample of `size` marked voters and prepare its public draw; they are known once the number
-    is.
+    """Create and return an audit sample of `size` people recorded as having voted, and prepare its public draw; who
+    they are is known once the random number is.
 
-    `ahead` is the result of `marks`, computed before the transaction.
+    `ahead` is the population, if loaded before the transaction.
     """
     permit(by, "sample.draw", round_.place_id, round_.path)
     require(independence.audits(by, round_.path), independence.NOT_INDEPENDENT)

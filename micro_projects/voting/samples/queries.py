@@ -22,9 +22,9 @@ from micro_projects.voting.samples.rules import NO_SAMPLE
 
 
 def fingerprints(round_id: int) -> dict[str, int]:
-    """Map each roll mark's salted hash (hex) to its roll entry id.
+    """Map the salted hash (hex) of each record that a voter voted to their roll entry id.
 
-    These are the leaves of the root published at closing.
+    These are the leaves of the Merkle root published at closing.
     """
     query = select(RollEntry.code, RollMark.channel, RollMark.salt, RollMark.entry_id)
     query = query.join(RollEntry, RollEntry.id == RollMark.entry_id).where(RollMark.round_id == round_id)
@@ -32,7 +32,7 @@ def fingerprints(round_id: int) -> dict[str, int]:
 
 
 def fingerprint(entry: str, channel: str, salt: bytes) -> str:
-    """Return the hex SHA-256 of a salted roll mark."""
+    """Return the salted hex SHA-256 of the record that roll entry `entry` voted through `channel`."""
     return hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": entry})).hexdigest()
 
 
@@ -69,7 +69,7 @@ def of_lot(lot_id: int) -> MarkSample:
 
 
 def asked(sample_id: int) -> Sequence[MarkAsked]:
-    """Return a sample's `MarkAsked` rows in draw order."""
+    """Return the voters drawn for an audit sample, with their answers to whether they voted, in draw order."""
     query = select(MarkAsked).where(MarkAsked.sample_id == sample_id)
     return db.session.scalars(query.order_by(MarkAsked.rank)).all()
 

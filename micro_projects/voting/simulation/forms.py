@@ -32,7 +32,7 @@ class SimulationForm(Form):
     submit = SubmitField(_l("比较"))
 
     def validate_thresholds(self, field: Any) -> None:
-        """Require at most `MOST_THRESHOLDS` non-negative numbers."""
+        """Raise a validation error unless the field holds at most three non-negative minimum scores."""
         try:
             found = self.least()
         except ValueError:

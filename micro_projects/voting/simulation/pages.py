@@ -100,11 +100,11 @@ class _Amounts:
     source: Source
 
     def money(self, value: Number) -> Money:
-        """Convert an amount in the source's unit to `Money`, truncated to hundredths."""
+        """Convert an amount from the simulated round or file to `Money` in its currency, truncated to hundredths."""
         return amounts(self.source.currency)(int(value * 100 / self.source.unit))
 
     def text(self, value: Number) -> str:
-        """Format an amount in the source's unit as money."""
+        """Format an amount from the simulated round or file as money in its currency."""
         return str(self.money(value))
 
 

@@ -109,8 +109,8 @@ class Source:
 
 
 def require_quiet(by: Actor, place_id: int, path: str) -> None:
-    """Raise `Refused` if the actor may not simulate here, or a round of the community is between opening and the
-    count.
+    """Raise `Refused` if the actor may not compare counting rules here, or a round of the community is between the
+    start of voting and the count.
     """
     permit(by, "round.simulate", place_id, path)
     running = queries.of_place(place_id, *UNDER_WAY)
@@ -126,7 +126,10 @@ def choices(place_id: int) -> list[Round]:
 
 
 def of_round(place_id: int, code: str, cycle: Cycle) -> Source:
-    """Load a community's counted round as simulation input. Raises `Refused` if it is not among `choices`."""
+    """Load a community's counted round as input for comparing counting rules.
+
+    Raises `Refused` unless it is counted and its ballots are public.
+    """
     round_ = next((one for one in choices(place_id) if one.code == code), None)
     require(round_ is not None, NOT_OF_HERE)
     assert round_ is not None
@@ -185,7 +188,10 @@ def require_bounded(data: RoundData) -> None:
 
 
 def simulate(source: Source, thresholds: Sequence[Number] = (), budget: Money | None = None) -> list[Outcome]:
-    """Count the source under every rule. `thresholds` and `budget`, if given, replace the source's own."""
+    """Count a round's ballots under every counting rule and return each rule's outcome.
+
+    `thresholds` and `budget`, if given, replace the source's own.
+    """
     data = source.data
     if budget is not None:
         whole = Fraction(budget.fen * source.unit, round_files.FEN)
@@ -195,6 +201,9 @@ def simulate(source: Source, thresholds: Sequence[Number] = (), budget: Money | 
 
 
 def looked(by: Actor, cycle: Cycle, source: str, now: datetime) -> None:
-    """Write an audit entry that the actor ran a simulation on `source`."""
+    """Write an audit entry that the actor compared counting rules on `source`, a round code or "file".
+
+    Raises `Refused` if a vote is under way.
+    """
     require_quiet(by, cycle.place_id, cycle.path)
     journal.write_audit_entry(by, "round.simulate", cycle.ref, now, source=source)

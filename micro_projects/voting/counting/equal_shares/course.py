@@ -114,11 +114,16 @@ class Hints:
 
     @property
     def bought(self) -> Bought | None:
-        """The lower run's purchase at the current step, or None if it had ended."""
+        """The purchase that the earlier Equal Shares run, with a lower per-voter budget, made at the current step;
+        None if it had ended.
+        """
         return self.purchases[self.number] if self.number < len(self.purchases) else None
 
     def follow(self, here: Bought) -> bool:
-        """Advance to the next step; return False if the purchase `here` differs from the lower run's."""
+        """Step past one purchase of the earlier Equal Shares run with a lower per-voter budget.
+
+        Return False, without advancing, if this run's purchase `here` differs from it.
+        """
         there = self.bought
         if there is None or there.project != here.project:
             return False
@@ -128,7 +133,9 @@ class Hints:
         return True
 
     def floors(self) -> dict[int, Floor]:
-        """Return the lower run's ρ bounds for the current step, reduced to hold for this run."""
+        """Return each project's lower bound on ρ (price per supporter per unit of cost) from an earlier Equal
+        Shares run with a lower budget, reduced to hold for this run, as (bound, slope).
+        """
         rise = self.rise + self.slack
         there = self.bought
         found = {} if there is None else there.floors
@@ -162,13 +169,16 @@ class Run(ABC):
 
     @abstractmethod
     def bound(self, votes: int) -> Bound:
-        """Return a lower bound on 1/votes, in the number type this backend compares fastest."""
+        """Return a lower bound on 1/votes, the least Equal Shares price per unit of cost with that many supporters,
+        in the number type this backend compares fastest.
+        """
 
     @abstractmethod
     def look(self, project: int, known: Bound, ceiling: Bound) -> Look | None:
-        """Return bounds on the project's ρ, given ρ ≥ `known`, or None if its supporters cannot afford it.
+        """Return bounds on a project's Equal Shares price per supporter per unit of cost (ρ), or None if its
+        supporters cannot afford it.
 
-        The evaluation may stop early once it shows ρ > `ceiling`.
+        `known` is a lower bound on ρ. The evaluation may stop early once it shows ρ > `ceiling`.
         """
 
     @abstractmethod
@@ -177,31 +187,34 @@ class Run(ABC):
 
     @abstractmethod
     def pay(self, look: Look) -> Bought:
-        """Charge the project's supporters for it and return the purchase."""
+        """Charge a project's supporters for it in an Equal Shares count and return the purchase."""
 
     @abstractmethod
     def together(self, project: int) -> Fraction:
-        """Return the exact combined balance of the project's supporters."""
+        """Return the exact combined Equal Shares balance of the project's supporters."""
 
     @abstractmethod
     def paid(self, project: int) -> list[Fraction]:
-        """Return the exact total that the project's supporters paid towards each purchase so far."""
+        """Return the exact total that the project's supporters paid towards each Equal Shares purchase so far."""
 
     def buy(self, project: int) -> None:
-        """Buy the project now, without choosing the cheapest. Used to replay a known run."""
+        """Buy the project now, without choosing the cheapest. Used to replay a known Equal Shares run."""
         look = self.look(project, 0.0, inf)
         assert look is not None
         self.course.bought.append(self.pay(look))
 
     def stand(self, project: int) -> Fraction | None:
-        """Return the project's exact ρ at the current balances, or None if its supporters cannot afford it."""
+        """Return a project's exact Equal Shares price per supporter per unit of cost at the current balances, or
+        None if its supporters cannot afford it.
+        """
         look = self.look(project, 0.0, inf)
         return None if look is None else self.rho(look)
 
     def go(
         self, voters: Mapping[int, int], lower: SharesRun | None = None, prove: bool = False
     ) -> SharesRun | None:
-        """Buy projects in order of lowest ρ until none is affordable, and return the run.
+        """Run Equal Shares: buy projects in order of lowest price per supporter per unit of cost until none is
+        affordable, and return the purchases and ties.
 
         `voters` maps each eligible project to its number of supporters. `lower`, a run with a lower per-voter
         budget, speeds up the search. With `prove`, returns None unless every budget from `lower` to this one
@@ -231,10 +244,11 @@ class Run(ABC):
         return self.course
 
     def _cheapest(self, prove: bool) -> tuple[Look, list[Look]] | None:
-        """Return the project with the lowest ρ and the others evaluated, or None if nothing is affordable.
+        """Return the next Equal Shares purchase, the project with the lowest price per supporter per unit of cost,
+        and the others evaluated; None if nothing is affordable.
 
-        Evaluates every project whose ρ may be as low as the best or, with `prove`, as the lower run's purchase,
-        which is tried first.
+        With `prove`, also evaluates every project that may be as cheap as the purchase of the earlier, lower-budget
+        run.
         """
         there = self.hints.bought if self.hints else None
         self.found = self.hints.floors() if self.hints else {}
@@ -262,7 +276,8 @@ class Run(ABC):
         return best, others
 
     def _look(self, looks: list[Look], project: int, known: Bound, ceiling: Bound) -> None:
-        """Append bounds on the project's ρ to `looks`, or mark it unaffordable.
+        """Append bounds on a project's Equal Shares price per unit of cost to `looks`, or record it as
+        unaffordable.
 
         A cached bound above `ceiling` suffices.
         """
@@ -279,7 +294,9 @@ class Run(ABC):
             self.found[project] = self.floors[project] = look.floor
 
     def _decide(self, close: list[Look]) -> Look:
-        """Pick the lowest ρ exactly among projects whose bounds overlap; break and record a tie by rank."""
+        """Return the project with the lowest exact Equal Shares price per unit of cost among those whose bounds
+        overlap; break a tie by rank and record it.
+        """
         rhos = [(self.rho(look), look) for look in close]
         least = min(rho for rho, _ in rhos)
         tied = sorted((look for rho, look in rhos if rho == least), key=lambda look: self.rank[look.project])
@@ -290,10 +307,10 @@ class Run(ABC):
         return tied[0]
 
     def _open_choices(self) -> Iterator[Choice]:
-        """Yield the broken ties whose order could matter.
+        """Yield the broken Equal Shares ties whose order could affect the result.
 
-        A tie cannot matter if the other tied projects were bought next at the same ρ: every supporter with money
-        could then pay all those prices, in any order.
+        A tie cannot matter if the other tied projects were bought next at the same price per unit of cost: every
+        supporter with money could then pay all those prices, in any order.
         """
         for choice in self.course.ties:
             after = self.course.bought[choice.number + 1 : choice.number + 1 + len(choice.rest)]
@@ -312,9 +329,10 @@ class Run(ABC):
 
 
 def _proved(lower: Bought, best: Look, others: list[Look]) -> bool:
-    """Return whether `best` is provably bought at every per-voter budget between the lower run's and this run's.
+    """Return whether Equal Shares provably buys `best` at this step for every per-voter budget between an earlier,
+    lower run's and this run's.
 
-    `lower` is the lower run's purchase at the same step.
+    `lower` is the earlier run's purchase at the same step; `others` are the rival projects.
     """
     if best.project != lower.project:
         return False

@@ -31,7 +31,9 @@ class _Again:
         return cls(counted, trace, shares_of(counted.data, counted.rule))
 
     def runs(self) -> Iterator[Run]:
-        """Replay the count, yielding the same mutable run before each purchase and after the last."""
+        """Replay an Equal Shares count, yielding the same mutable state of voters' balances before each purchase
+        and after the last.
+        """
         run = self.shares.fresh(self.trace.start / self.shares.electorate.unit)
         yield run
         for purchase in self.trace.purchases:
@@ -57,10 +59,11 @@ def flows(counted: Count) -> dict[str, Flow]:
 
 
 def stands(counted: Count, project: str) -> tuple[Stand, ...]:
-    """Return the project's ρ and its supporters' balance before each purchase and after the last.
+    """Return a project's position before each Equal Shares purchase and after the last: its supporters' combined
+    balance and its price per supporter per unit of cost (None if unaffordable).
 
-    Stops when it, or another project of its exclusive group, is bought. Raises ValueError if the count did not use
-    Equal Shares.
+    Stops when it, or another project of its exclusive group, is bought. Raises ValueError for another counting
+    rule.
     """
     again = _Again.of(counted)
     place = counted.standing.places[project]

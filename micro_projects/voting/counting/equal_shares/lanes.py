@@ -45,7 +45,7 @@ class Buys:
     whole: bool = True
 
     def first(self, many: int) -> Buys:
-        """Return the first `many` purchases, marked as incomplete."""
+        """Return a copy of this Equal Shares outcome with only its first `many` purchases, marked as incomplete."""
         return Buys(self.projects[:many], True, self.prices[:many], self.errors[:many], whole=False)
 
 
@@ -90,10 +90,11 @@ class Lanes:
         self.alone = self.out.sum(axis=1) == 1
 
     def before(self, project: int, starts: Sequence[Fraction | float], without: Sequence[Buys]) -> list[Buys]:
-        """For each per-voter budget, return the purchases that certainly precede `project`.
+        """For each Equal Shares per-voter budget in `starts`, return the purchases that are certainly made before
+        `project` could be bought.
 
         `without` holds the purchases made when the project is absent. One precedes it if the project's supporters
-        could not cover its cost at that purchase's ρ.
+        could not cover its cost at that purchase's price per unit of cost.
         """
         many = np.array([len(one.projects) for one in without])
         made = np.arange(many.max() + 1) < many[:, None]
@@ -123,11 +124,12 @@ class Lanes:
         begun: Sequence[Buys] = (),
         budget: tuple[float, float] | None = None,
     ) -> list[Buys | None]:
-        """Return the purchases at each per-voter budget in `starts`; None where floats cannot decide.
+        """Run Equal Shares in floats for all per-voter budgets in `starts` at once; return the purchases at each,
+        or None where floats cannot decide.
 
-        `begun` gives purchases each is known to make first. With `budget` (without and with the overshoot
-        allowance), only the point where Add1 stops among these ascending starts is sought: later results may be
-        None and earlier ones incomplete.
+        `begun` gives purchases each run is known to make first. With `budget` (the total without and with the
+        overshoot allowance), only the point where raising the per-voter budget (Add1) must stop is sought among
+        these ascending starts: later results may be None and earlier ones incomplete.
         """
         table = self._begin(np.array([float(start) for start in starts]), begun or [Buys()] * len(starts))
         nothing = np.zeros(len(starts))
@@ -151,9 +153,8 @@ class Lanes:
         return found
 
     def _begin(self, starts: Floats, begun: Sequence[Buys]) -> _Table:
-        """Build the table as it stands after the known purchases `begun`.
-
-        Each ρ starts at its lower bound, where all supporters with money pay equally.
+        """Build the arrays of balances and remaining projects for parallel Equal Shares runs, one per per-voter
+        budget in `starts`, as they stand after the known purchases `begun`.
         """
         bought = [list(zip(one.projects, one.prices, one.errors, strict=True)) for one in begun]
         lines = [self.lines[project] for one in begun for project in one.projects]
@@ -178,7 +179,7 @@ class Lanes:
         return _Table(money, slip, rounding, left, low, self.costs @ taken, unsure, ~unsure, bought)
 
     def _drop_too_dear(self, table: _Table) -> None:
-        """At each per-voter budget, rule out the projects that their supporters cannot afford."""
+        """In each parallel Equal Shares run, rule out the projects that their supporters cannot afford."""
         lines = np.flatnonzero(np.isfinite(table.low).any(axis=1))
         voters = self.supports[lines] * self.weights
         most = voters @ table.money.T + voters.sum(axis=1)[:, None] * table.slip
@@ -186,10 +187,11 @@ class Lanes:
         table.low[lines] = np.where(most < self.costs[lines, None], np.inf, table.low[lines])
 
     def _drop_needless(self, table: _Table, budget: float, most: float) -> None:
-        """Stop the runs that cannot be where Add1 ends.
+        """Stop those parallel Equal Shares runs whose per-voter budget cannot be the final one when it is raised
+        step by step (Add1).
 
-        Add1 never passes a start that overspends. Nor does it end at a start that leaves a project unaffordable, if
-        that start and the next stay within the budget even with everything they may still buy.
+        Add1 never passes a run that spends over `most`. Nor does it end at a run that leaves a project
+        unaffordable, if that run and the next stay within `budget` even with everything they may still buy.
         """
         (over,) = (table.spent * NEAR > most).nonzero()
         if len(over):
@@ -201,7 +203,10 @@ class Lanes:
         table.whole[passed], table.low[:, passed] = False, np.inf
 
     def _buy(self, table: _Table) -> None:
-        """Make the next purchase in every run. A run ends if it has none, or none that is certain."""
+        """Make the next purchase in every parallel Equal Shares run.
+
+        A run ends if it has none, or none that floats can decide.
+        """
         each, error = np.zeros((2, *table.low.shape))
         high, least = np.full(table.low.shape, np.inf), np.full(len(table.slip), float_info.max)
         lowest = table.low.min(axis=1)
@@ -227,11 +232,15 @@ class Lanes:
         self._enter(table, first, buys, each, error)
 
     def _places(self, line: int, columns: Places) -> Places:
-        """Return the flat indexes into `table.money` of the project's supporters in these columns."""
+        """Return the flat indexes, in the balance array, of the supporters of project `line` in the parallel Equal
+        Shares runs `columns`.
+        """
         return columns[:, None] * len(self.weights) + self.backers[line]
 
     def _pay(self, table: _Table, line: int, columns: Places, each: Floats) -> None:
-        """Charge a project's supporters `each` in the given budget columns, zeroing balances that are surely spent."""
+        """Charge the supporters of project `line` the price `each` in the parallel Equal Shares runs `columns`,
+        zeroing balances that are surely spent.
+        """
         places = self._places(line, columns)
         money = table.money.take(places)
         something = money > 0
@@ -242,7 +251,9 @@ class Lanes:
         table.money.reshape(-1, copy=False)[places] = money
 
     def _enter(self, table: _Table, lines: Places, buys: Mask, each: Floats, error: Floats) -> None:
-        """Record, for each run where `buys` is true, the purchase of its project in `lines`."""
+        """Record, for each parallel Equal Shares run where `buys` is true, the purchase of its project in `lines`
+        at price `each`, and exclude that project's group.
+        """
         out = self.out[:, lines] & buys
         table.left[out], table.low[out] = False, np.inf
         table.spent += self.costs[lines] * buys
@@ -253,10 +264,11 @@ class Lanes:
     def _price(
         self, table: _Table, line: int, columns: Places, ceiling: Floats
     ) -> tuple[Floats, Floats, Floats] | None:
-        """Return the project's price, its error bound and an upper bound on ρ (inf if unknown) for these columns.
+        """For project `line` in the parallel Equal Shares runs `columns`, return the price per supporter, its error
+        bound and an upper bound on the price per unit of cost (inf if unknown).
 
-        Uses Newton's method from below, like an exact run, and raises the bounds in `table.low`. Returns None once
-        every ρ exceeds `ceiling`.
+        Returns None once the price per unit of cost exceeds `ceiling` in every run. Uses Newton's method from
+        below, and raises the lower bounds in `table.low`.
         """
         money, slip = table.money.take(self._places(line, columns)), table.slip[columns]
         weights, votes, cost = self.weights[self.backers[line]], self.votes[line], float(self.costs[line])

@@ -51,8 +51,9 @@ class Level:
 
 
 def climb(run: Runs, first: Fraction, step: Fraction, since: int = 0) -> Iterator[Level]:
-    """Yield the Add1 levels for per-voter budgets `first` + n·`step`, from n = `since` until nothing more can be
-    bought.
+    """Run Equal Shares at per-voter budgets `first` + n·`step`, from n = `since` until nothing more can be bought.
+
+    Yield each range of n that makes the same purchases, with its last run.
     """
     course = run(first + since * step)
     assert course is not None
@@ -77,7 +78,8 @@ def climb(run: Runs, first: Fraction, step: Fraction, since: int = 0) -> Iterato
 
 
 def raised(run: Runs, first: Fraction, step: Fraction, within: Callable[[SharesRun], bool]) -> Raised:
-    """Raise the per-voter budget from `first` by `step`; return the last run before one that `within` rejects.
+    """Raise the Equal Shares per-voter budget from `first` by `step` (Add1) until `within` rejects a run's
+    spending. Return the last accepted run, the number of raises, the rejected run and the ties met.
 
     The run at `first` is always affordable: n voters have at most budget/n each.
     """

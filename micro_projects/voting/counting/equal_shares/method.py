@@ -119,7 +119,9 @@ class Method:
         return run
 
     def starts(self) -> tuple[Fraction, Fraction]:
-        """Return Add1's first per-voter budget and its increment, in the run's unit."""
+        """Return the first per-voter budget and its increment for Equal Shares with stepwise raising (Add1), in the
+        integer cost unit.
+        """
         whole, unit = Fraction(self.standing.rule.whole), self.shares.electorate.unit
         return floor(self._share / whole) * whole / unit, Fraction(self.step) / unit
 
@@ -172,8 +174,8 @@ class Method:
         completion: Completion | None,
         rank: Sequence[int],
     ) -> list[AllocationStep]:
-        """Return allocation steps for the projects not bought: their completion result, or why they were not
-        bought.
+        """Return a result step for each project that Equal Shares did not buy: its outcome in the greedy pass over
+        the leftover budget, or why it was not bought.
         """
         data = self.standing.data
         if completion is not None:
@@ -203,7 +205,9 @@ class Method:
 
 
 def _completed(turn: AllocationStep) -> AllocationStep:
-    """Relabel a funded step as funded by the greedy completion; return other steps unchanged."""
+    """Relabel a project's ``funded`` outcome as ``completed``, meaning funded from the budget that Equal Shares
+    left over; return other outcomes unchanged.
+    """
     if turn.outcome == "funded":
         return AllocationStep(turn.project, "completed", turn.remaining)
     if turn.outcome == "funded_over":
@@ -236,7 +240,9 @@ def allocate(standing: ScoredRound, *, rising: bool, completed: bool) -> Allocat
 
 
 def _trace(method: Method, outcome: Outcome) -> Trace:
-    """Build the count's `Trace`, converting amounts back to the data's unit."""
+    """Build the record of an Equal Shares count (per-voter budget, purchases, raises, greedy completion), with
+    amounts converted back to the round's unit.
+    """
     unit, found = method.shares.electorate.unit, outcome.found
     costs = [project.cost for project in method.standing.data.projects]
 

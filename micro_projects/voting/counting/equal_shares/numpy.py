@@ -105,12 +105,16 @@ class Shares:
     def run(
         self, start: Fraction, rank: Sequence[int], lower: SharesRun | None = None, prove: bool = False
     ) -> SharesRun | None:
-        """Run Equal Shares from the per-voter budget `start`; see `Run.go` for `lower` and `prove`."""
+        """Run Equal Shares from the per-voter budget `start`, breaking ties by `rank`, and return its purchases.
+
+        `lower`, a run with a lower budget, speeds up the search. With `prove`, returns None unless every budget in
+        between provably makes the same purchases.
+        """
         voters = {project: self.votes(project) for project in self.electorate.open}
         return self.fresh(start, rank).go({project: n for project, n in voters.items() if n}, lower, prove)
 
     def fresh(self, start: Fraction, rank: Sequence[int] = ()) -> Run:
-        """Return a new run in which every voter has `start` and nothing is bought yet."""
+        """Return a new Equal Shares run in which every voter has the balance `start` and nothing is bought yet."""
         return _Run(self, start, rank)
 
 
@@ -138,16 +142,19 @@ class _Run(Run):
         self.votes = shares.voters
 
     def bound(self, votes: int) -> Bound:
-        """Return 1/votes as a float, rounded down."""
+        """Return 1/votes as a float, rounded down: a lower bound on the Equal Shares price per unit of cost with
+        that many supporters.
+        """
         return 1 / votes * NEAR
 
     # Float arithmetic
 
     def look(self, project: int, known: Bound, ceiling: Bound) -> Look | None:
-        """Return bounds on the project's ρ, or None if its supporters cannot afford it.
+        """Return float bounds on a project's Equal Shares price per supporter per unit of cost, or None if its
+        supporters cannot afford it.
 
-        Newton's method from below: supporters with less than the current price pay all they have, which raises the
-        price for the rest, until no one else falls short.
+        `known` is a lower bound; the search stops early above `ceiling`. Newton's method from below: supporters
+        with less than the current price pay all they have, which raises the price for the rest.
         """
         cost = self.costs[project]
         if not cost:
@@ -203,7 +210,9 @@ class _Run(Run):
         return found, money
 
     def _error(self, poor: float, rich: float, cost: float, price: float, count: int) -> float:
-        """Return the error bound for a float price, including the error of a balance compared with it."""
+        """Return the rounding error bound for an Equal Shares price computed in floats, where `rich` voters pay it
+        in full and `poor` voters pay all they have.
+        """
         return 2 * ((poor * self.slip + (count + 8) * ULP * cost) / rich + 4 * ULP * price) + self.slip
 
     def _affordable(self, cost: int, living: _Living, total: float) -> bool:
@@ -223,7 +232,9 @@ class _Run(Run):
         return self._kept(backers[self.money[backers] > 0])
 
     def _kept(self, backers: Places) -> int:
-        """Return these voters' starting budgets minus the prices they paid in full, over the common denominator."""
+        """Return these voters' Equal Shares starting budgets minus the prices they paid in full, as a numerator
+        over the common denominator.
+        """
         weights = self.weights[backers]
         found = self.start * int(weights.sum())
         paid = weights @ self.marks.take(backers, axis=0)[:, : len(self.prices)]
@@ -239,11 +250,11 @@ class _Run(Run):
         return Look(project, near * NEAR, near / NEAR, 0 if self.money[backers[~full]].any() else payers, rho)
 
     def _divide(self, project: int, backers: Places, low: float, high: float) -> tuple[int, int, Mask]:
-        """Split a project's cost exactly: return (rest, payers, mask of `backers` who pay in full).
+        """Split a project's cost exactly among its Equal Shares supporters. Return the cost left for those who pay
+        in full (times the common denominator), their number, and their mask in `backers`.
 
-        The price is rest/(payers·denominator) and is at least `low`, so anyone with less pays all they have.
-        Balances between `low` and `high` are sorted exactly; those above are examined only if the price may reach
-        them.
+        The price is at least `low`, so anyone with less pays all they have. Balances between `low` and `high` are
+        sorted exactly; those above are examined only if the price may reach them.
         """
         money = self.money[backers]
         while True:
@@ -284,7 +295,9 @@ class _Run(Run):
         return found
 
     def rho(self, look: Look) -> Fraction:
-        """Return the evaluated project's exact ρ, computing and caching it if needed."""
+        """Return the evaluated project's exact Equal Shares price per supporter per unit of cost, computing and
+        caching it if needed.
+        """
         if look.exact is None and look.votes:
             look.exact = Fraction(1, look.votes)
         if look.exact is None:
@@ -322,8 +335,10 @@ class _Run(Run):
         return Bought(look.project, rest // common, self.denominator, payers, part, look.high, look.votes)
 
     def _shared(self, look: Look) -> tuple[int, int, Places, Places]:
-        """Return (rest, payers, ballots paying in full, ballots emptied) for a purchase priced at
-        rest/(payers·denominator).
+        """Work out who pays for an Equal Shares purchase.
+
+        Return the cost left for full payers (times the common denominator), their number, their ballots, and the
+        ballots whose balance is used up.
         """
         seen: _Seen | None = look.seen
         if seen is None:
@@ -336,7 +351,9 @@ class _Run(Run):
         return rest, seen.payers, seen.backers[~seen.poor], emptied
 
     def _enter(self, payers: Places, emptied: Places, growth: int, price: int) -> None:
-        """Record a purchase in the exact accounts: who paid in full, who was emptied, and the price."""
+        """Record an Equal Shares purchase in the exact integer accounts: who paid in full, whose balance was used
+        up, and the price. `growth` multiplies the common denominator.
+        """
         self.marks[payers, len(self.prices)] = 1
         self.denominator *= growth
         self.prices.append((growth, price))

@@ -36,14 +36,18 @@ class Shares:
     def run(
         self, start: Fraction, rank: Sequence[int], lower: SharesRun | None = None, prove: bool = False
     ) -> SharesRun | None:
-        """Run Equal Shares from the per-voter budget `start`; see `Run.go` for `lower` and `prove`."""
+        """Run Equal Shares from the per-voter budget `start`, breaking ties by `rank`, and return its purchases.
+
+        `lower`, a run with a lower budget, speeds up the search. With `prove`, returns None unless every budget in
+        between provably makes the same purchases.
+        """
         voters = {
             project: sum(self.weights[n] for n in self.backers[project]) for project in self.electorate.open
         }
         return self.fresh(start, rank).go({project: n for project, n in voters.items() if n}, lower, prove)
 
     def fresh(self, start: Fraction, rank: Sequence[int] = ()) -> Run:
-        """Return a new run in which every voter has `start` and nothing is bought yet."""
+        """Return a new Equal Shares run in which every voter has the balance `start` and nothing is bought yet."""
         return _Run(self, start, rank)
 
 
@@ -57,11 +61,14 @@ class _Run(Run):
         self.payments: list[dict[int, Fraction]] = []
 
     def bound(self, votes: int) -> Bound:
-        """Return exactly 1/votes."""
+        """Return exactly 1/votes: the lowest possible Equal Shares price per unit of cost with that many
+        supporters.
+        """
         return Fraction(1, votes)
 
     def look(self, project: int, known: Bound, ceiling: Bound) -> Look | None:
-        """Compute the project's exact ρ, or return None if its supporters cannot afford it.
+        """Compute a project's exact Equal Shares price per supporter per unit of cost, or return None if its
+        supporters cannot afford it.
 
         Poorest first, supporters pay all they have while that is less than an equal split of the remaining cost.
         """
@@ -84,7 +91,9 @@ class _Run(Run):
         return Look(project, rho, rho, 0 if poor else payers, rho)
 
     def rho(self, look: Look) -> Fraction:
-        """Return the exact ρ that `look` already computed."""
+        """Return the evaluated project's exact Equal Shares price per supporter per unit of cost, already stored in
+        `look`.
+        """
         assert look.exact is not None
         return look.exact
 

@@ -76,8 +76,10 @@ class Trials:
     def differing(
         self, choice: Choice, kept: Sequence[Choice], made: tuple[Choice, ...] = ()
     ) -> Trial | None:
-        """Find a tie-breaking order that preserves `kept`, decides `choice` differently and changes the winners;
-        else None.
+        """Search for an Equal Shares recount that preserves the tie decisions `kept`, decides the tie `choice`
+        differently and funds other projects. Return it, or None.
+
+        Once the recount limit is used up, a tie that a random draw would decide is assumed to matter.
         """
         for instead in self._worth_trying(choice):
             rest = tuple(place for place in (choice.first, *choice.rest) if place != instead)
@@ -177,9 +179,11 @@ def completion_ties(standing: ScoredRound, completion: Completion) -> list[Tie]:
 
 
 def _completing(standing: ScoredRound, used: Outcome, other: Outcome) -> list[Choice]:
-    """Return tie choices under which a random draw makes the completion of `other` fund different projects.
+    """Return tie decisions under which a random draw changes what the Equal Shares recount `other` funds from its
+    leftover budget.
 
-    Empty if `other` has the same purchases as `used`, whose completion is reported separately.
+    Empty if there are none, or if `other` has the same purchases as the actual count `used`, which is reported
+    separately.
     """
     if other.completion is None or set(other.found.course.projects) == set(used.found.course.projects):
         return []
@@ -191,7 +195,9 @@ def _completing(standing: ScoredRound, used: Outcome, other: Outcome) -> list[Ch
 
 
 def _equals(standing: ScoredRound, kind: TieRule, other: Trial) -> set[int]:
-    """Return the projects involved in a trial's changed ties; for a random draw, only those of equal cost."""
+    """Return the indexes of the projects in the ties that the recount `other` decided differently; for a random
+    draw, only those of equal cost.
+    """
     projects = standing.data.projects
     costs = {projects[choice.first].cost for choice in other.choices}
     tied = {place for choice in other.choices for place in (choice.first, *choice.rest)}
@@ -199,8 +205,8 @@ def _equals(standing: ScoredRound, kind: TieRule, other: Trial) -> set[int]:
 
 
 def _passed(standing: ScoredRound, trials: Trials, other: Trial, equals: set[int]) -> set[int]:
-    """Return the further projects that must be reordered to get `other`'s winners, if reordering `equals` is not
-    enough.
+    """Return the indexes of further projects whose tie-breaking order must change to get the winners of the recount
+    `other`; empty if reordering the tied projects `equals` is enough.
     """
     winners = frozenset(other.outcome.winners)
     tied = equals | _tied(standing, other.outcome)
@@ -215,7 +221,9 @@ def _passed(standing: ScoredRound, trials: Trials, other: Trial, equals: set[int
 
 
 def _tied(standing: ScoredRound, outcome: Outcome) -> set[int]:
-    """Return all projects tied anywhere in `outcome`: in ρ at a purchase, or in score and cost in the completion."""
+    """Return the indexes of all projects tied anywhere in an Equal Shares outcome: in price per unit of cost at a
+    purchase, or in score and cost in the greedy completion.
+    """
     found = {place for choice in outcome.found.ties for place in (choice.first, *choice.rest)}
     contest = outcome.completion.contest if outcome.completion else ()
     alike = Counter((standing.scores[p.id], p.cost) for p in contest)
@@ -230,7 +238,9 @@ def _report(
     other: Trial,
     places: set[int],
 ) -> Tie:
-    """Build a `Tie` with both orders of `places` and, for each order, which of the affected projects are funded."""
+    """Build the report of a tie that mattered: the projects `places` in the order used and in that of the recount
+    `other`, with what each order funds.
+    """
     projects, lot = standing.data.projects, standing.ties.lot
     names = {projects[place].id for place in places}
     told = names | (set(outcome.winners) ^ set(other.outcome.winners))

@@ -28,12 +28,16 @@ class _Oddities:
         self.found: dict[str, tuple[int, int]] = {}
 
     def add(self, code: str, line: int) -> None:
-        """Count one more irregularity of kind `code`, found on `line`."""
+        """Count one more irregular ballot of kind `code` in a Pabulib file, remembering the first line of each
+        kind.
+        """
         times, first = self.found.get(code, (0, line))
         self.found[code] = (times + 1, first)
 
     def notes(self) -> list[Note]:
-        """Return one warning for each kind of irregularity."""
+        """Return one warning for each kind of irregular ballot found in a Pabulib file, with its count and first
+        line.
+        """
         return [note(code, ballots=n, line=line) for code, (n, line) in self.found.items()]
 
 

@@ -90,9 +90,10 @@ def _names(cell: str, projects: frozenset[str]) -> list[str] | None:
 
 
 def _without(times: Counter[str], projects: frozenset[str], kind: str, *, in_order: bool) -> _Found | None:
-    """Parse vote cells without points into distinct ballots; None if a project is unknown.
+    """Parse a Pabulib file's vote cells that have no points. Return the distinct ballots with their counts and the
+    irregular cells by kind, or None if a project is unknown.
 
-    `in_order`: they are ranked.
+    `in_order`: the ballots are ranked.
     """
     odd: dict[str, set[object]] = {}
     found: dict[str, int] = {}
@@ -116,7 +117,10 @@ def _without(times: Counter[str], projects: frozenset[str], kind: str, *, in_ord
 
 
 def _with_points(times: Counter[tuple[str, str]], projects: frozenset[str], kind: str) -> _Found | None:
-    """Parse (vote, points) cells into distinct ballots sorted by project id; None if a cell is invalid."""
+    """Parse a Pabulib file's (vote, points) cells.
+
+    Return the distinct ballots with their counts and the irregular cells by kind, or None if a cell is invalid.
+    """
     odd: dict[str, set[object]] = {}
     read: dict[str, Number] = {}
     found: Counter[tuple[tuple[str, ...], tuple[Number, ...]]] = Counter()

@@ -49,7 +49,7 @@ _FORMS = {"language": re.compile(r"[a-z]{2}"), "currency": re.compile(r"[A-Z]{3}
 
 
 def need(condition: object, what: str, where: object) -> None:
-    """Raise `Refused` unless `condition` holds.
+    """Raise `Refused`, saying that the round cannot be exported as a Pabulib file, unless `condition` holds.
 
     `what` names the format's requirement and `where` the offending item.
     """
@@ -64,9 +64,9 @@ def cell(text: str, *, items: bool = False) -> str:
 
 
 def described(about: Mapping[str, str]) -> dict[str, str]:
-    """Normalise and validate the caller's META values, dropping empty ones.
+    """Return the descriptive metadata for an exported Pabulib file, normalised and without empty values.
 
-    Raises `Refused` if one breaks the format.
+    Raises `Refused` if a value breaks the format or a required one is missing.
     """
     found = {key: cell(value, items=key in LISTS) for key, value in about.items()}
     found = {key: value for key, value in found.items() if value}

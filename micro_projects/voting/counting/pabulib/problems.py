@@ -78,7 +78,7 @@ class Note:
 
 
 def note(code: str, **facts: object) -> Note:
-    """Build the warning with this code from `NOTES`, with `facts` as its parameters."""
+    """Build a warning about a round file from the message registered under `code`, with `facts` as its parameters."""
     return Note(code, NOTES[code], {key: str(value) for key, value in facts.items()})
 
 

@@ -34,6 +34,7 @@ class PlainRows(Sequence[Row]):
         self.numbers, self.lines = numbers, lines
 
     def __len__(self) -> int:
+        """Return the number of rows in this section of a Pabulib file."""
         return len(self.lines)
 
     @overload
@@ -43,6 +44,7 @@ class PlainRows(Sequence[Row]):
     def __getitem__(self, at: slice) -> PlainRows: ...
 
     def __getitem__(self, at: int | slice) -> Row | PlainRows:
+        """Return the Pabulib row at an index, split into trimmed cells, or the rows of a slice, still unsplit."""
         if isinstance(at, slice):
             return PlainRows(self.numbers[at], self.lines[at])
         return Row(self.numbers[at], [cell.strip() for cell in self.lines[at].split(";")])

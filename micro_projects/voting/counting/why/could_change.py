@@ -95,7 +95,10 @@ def could_change(
 
 
 def _first(recounts: _Recounts, tried: Iterable[Assignment]) -> Verdict | None:
-    """Return a verdict for the first assignment that changes the winners or needs a draw; None if none does."""
+    """Recount under each hypothesis about missing and surplus ballots.
+
+    Return a "could change" verdict with the first that changes the winners or needs a random draw, or None.
+    """
     for assignment in tried:
         counted = recounts.of(assignment)
         if counted.needs_lot or set(counted.winners) != set(recounts.base.winners):
@@ -114,7 +117,7 @@ class _Recounts:
         self.base = self._counted(data)
 
     def of(self, assignment: Assignment) -> Count:
-        """Recount with the assignment's ballots added and removed."""
+        """Recount the round with the hypothetical missing ballots added and surplus ballots removed."""
         self.between()
         ballots = Counter(dict(self.data.ballots))
         ballots.subtract(assignment.removed)
@@ -205,7 +208,9 @@ def _every_points(codes: list[str], points: int) -> Iterator[Ballot]:
 
 
 def _aimed(reach: Reach, rule: Rule, winners: frozenset[str]) -> Iterator[Assignment]:
-    """Yield the assignments that most help each unfunded project, then those that most hurt each winner."""
+    """Yield hypotheses about missing and surplus ballots that are likely to change the winners: those that most
+    help each unfunded project, then those that most hurt each winner.
+    """
     aims = unsettled(reach, rule, winners)
     if rule.name not in GREEDY:
         aims = [p for p in reach.choosable if p.id not in winners]
@@ -227,7 +232,9 @@ def _aimed(reach: Reach, rule: Rule, winners: frozenset[str]) -> Iterator[Assign
 
 
 def _some(ballots: tuple[Ballot, ...], missing: int) -> Iterator[tuple[Ballot, ...]]:
-    """Yield tuples of ballots that cycle through `ballots`, of length `missing`, then half that, then one."""
+    """Yield hypothetical sets of missing ballots that cycle through `ballots`, of size `missing`, then half that,
+    then one.
+    """
     for size in sorted({missing, -(-missing // 2), min(1, missing)}, reverse=True):
         if ballots or not size:
             yield tuple(ballots[n % len(ballots)] for n in range(size))

@@ -62,7 +62,9 @@ class Money:
             self._pay(t, who.of[purchase.project], float(purchase.price))
 
     def _pay(self, t: int, rows: Rows, price: float) -> None:
-        """Compute the balances after purchase `t`, charging `rows` the price; near-zero cases are decided exactly."""
+        """Store the voters' balances after Equal Shares purchase `t`, charging the ballots `rows` the price;
+        near-zero cases are decided exactly.
+        """
         self.has[t + 1], self.gone[t + 1] = self.has[t], self.gone[t]
         self.paid[rows, t] = 1
         left = self.has[t, rows] - price
@@ -74,20 +76,26 @@ class Money:
         self.gone[t + 1, rows] |= out
 
     def _prices_paid(self, t: int, row: int) -> Fraction:
-        """Return the exact sum of the prices of the purchases before `t` that a voter row supported."""
+        """Return the exact sum of the prices of the Equal Shares purchases before number `t` that the distinct
+        ballot `row` supported.
+        """
         return sum((self.prices[r] for r in np.flatnonzero(self.paid[row, :t])), Fraction(0))
 
     def _pattern(self, t: int, row: int) -> bytes:
-        """Return a key for the row's payment history before purchase `t`; rows with equal keys have equal balances."""
+        """Return a key for a distinct ballot's payments before Equal Shares purchase `t`; ballots with equal keys
+        have equal balances.
+        """
         return b"" if self.gone[t, row] else self.paid[row, :t].tobytes() + b"-"
 
     def exact(self, t: int, row: int) -> Fraction:
-        """Return the exact balance of each voter of `row` before purchase `t`."""
+        """Return the exact Equal Shares balance, before purchase `t`, of each voter who cast the distinct ballot
+        `row`.
+        """
         return Fraction(0) if self.gone[t, row] else self.start - self._prices_paid(t, row)
 
     def pool(self, t: int, rows: Rows, weights: Rows, most: Fraction | None) -> tuple[Fraction, bool]:
-        """Return Σ min(balance, `most`) over these voters before purchase `t`, exactly, and whether any has at
-        least `most`.
+        """Return the exact total that these voters could pay before Equal Shares purchase `t` if each pays at most
+        `most`, and whether any can pay `most` in full.
 
         If `most` is None, returns their total balance and False.
         """

@@ -80,7 +80,8 @@ class SharesCount:
         self._between = between
 
     def without(self, project: Project, start: Fraction | None = None) -> Run:
-        """Return the run without `project`, at the final per-voter budget or at `start`.
+        """Return the Equal Shares run without `project`, for what-if queries, at the count's final per-voter budget
+        or at `start`.
 
         The original run is reused if the project was not bought in it.
         """
@@ -168,7 +169,9 @@ class SharesCount:
 
 
 def _over(standing: ScoredRound, beyond: Sequence[int] | None, project: Project) -> Number:
-    """Return by how much the projects in `beyond` exceed the budget limit, or 0 if `project` is not among them."""
+    """Return by how much the projects in `beyond` exceed the budget plus overshoot allowance, or 0 if `project` is
+    not among them.
+    """
     if beyond is None or standing.places[project.id] not in beyond:
         return 0
     budget = standing.data.budget
@@ -222,7 +225,8 @@ def _fewest(run: Run, project: Project) -> int | None:
 
 
 def _confirmed_cost(asked: SharesCount, project: Project, near: Number | None, funded: bool) -> Number | None:
-    """Find a cost at which an Add1 recount funds the project and one step more does not; None if there is none.
+    """Find by recounting a cost at which Equal Shares with a rising per-voter budget (Add1) funds the project and
+    one unit more does not; None if none is found.
 
     `near` is the first guess.
     """
@@ -238,7 +242,9 @@ def _confirmed_cost(asked: SharesCount, project: Project, near: Number | None, f
         return again.funded, again
 
     def suggest(steps: int, again: Recount) -> int:
-        """Suggest the next cost to try, in steps, based on the last recount."""
+        """Return the next cost to try, in cost units, in the search for the highest cost at which the project is
+        funded, based on the last recount.
+        """
         # Lower the cost by the excess, so that the same outcome is affordable.
         if not again.funded and again.over:
             return steps - ceil(again.over / step)
@@ -248,8 +254,8 @@ def _confirmed_cost(asked: SharesCount, project: Project, near: Number | None, f
 
 
 def _confirmed_more(asked: SharesCount, project: Project, run: Run) -> int | None:
-    """Find a number of extra supporters with which an Add1 recount funds the project and one fewer does not; else
-    None.
+    """Find by recounting a number of extra supporters with which Equal Shares with a rising per-voter budget (Add1)
+    funds the project and one fewer does not; None if none is found.
     """
     bought, least = run.purchases.more(project), _fewest(run, project)
     moment = bought.moment if bought and bought.voters == least else len(run.money.has) - 1

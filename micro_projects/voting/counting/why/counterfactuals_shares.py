@@ -72,11 +72,11 @@ class SharesWhatIf:
         return best * self._step if best else None
 
     def _most_costs(self, project: Project, rows: Rows, weights: Rows) -> NDArray[Any]:
-        """Return, for each moment, a float upper bound on the highest cost with F(ρ·cost) ≥ cost; 0 if there is
-        none.
+        """Return, for each Equal Shares purchase step, a float upper bound on the highest cost at which these
+        supporters could buy the project instead; 0 if there is none.
 
-        F is piecewise linear with a corner at each balance: find the last corner that still covers the cost, then
-        follow that segment until it does not.
+        What they can pay is piecewise linear with a corner at each balance: find the last corner that still covers
+        the cost, then follow that segment until it does not.
         """
         last = self._moments(project)
         has = self._money.has[:last, rows]
@@ -110,7 +110,8 @@ class SharesWhatIf:
     # Fewest extra supporters
 
     def more(self, project: Project) -> More | None:
-        """Return the fewest extra supporters with which the project would have been bought.
+        """Return the fewest extra supporters with which Equal Shares would have bought the project, and the
+        purchase step at which it would.
 
         They come from voters who did not name it. None if even all of them would not do.
         """
@@ -147,8 +148,8 @@ class SharesWhatIf:
         return self._fewest(project, rows, who.weights[rows], who.free(project.id))
 
     def _fewest(self, project: Project, rows: Rows, weights: Rows, free: NDArray[np.bool_]) -> NDArray[Any]:
-        """Return, for each moment, a lower bound on the extra supporters needed from the `free` ballots; inf if too
-        few.
+        """Return, for each Equal Shares purchase step, a lower bound on the extra supporters the project needs from
+        the `free` ballots (those not naming it); inf if there are too few.
         """
         money, last, cost = self._money, self._moments(project), float(project.cost)
         most = np.full((last, 1), np.inf)
@@ -170,7 +171,7 @@ class SharesWhatIf:
 
     @property
     def falling(self) -> Rows:
-        """For each moment, the ballot rows sorted by descending balance."""
+        """For each Equal Shares purchase step, the indexes of the distinct ballots sorted by descending balance."""
         return self._falling[0]
 
     @cached_property
@@ -182,9 +183,10 @@ class SharesWhatIf:
     # Shared helpers
 
     def _moments(self, project: Project) -> int:
-        """Return the number of moments at which the project could be bought.
+        """Return the number of Equal Shares steps at which the project could be bought.
 
-        There is one before each purchase and one after the last, ending when its exclusive group is taken.
+        There is one before each purchase and one after the last, ending when another project of its exclusive group
+        is bought.
         """
         mine = set(self._groups.get(project.id, ()))
         for t, purchase in enumerate(self._purchases):
@@ -193,12 +195,17 @@ class SharesWhatIf:
         return len(self._purchases) + 1
 
     def _most_paid(self, t: int, cost: Number) -> Fraction | None:
-        """Return the price per supporter for `cost` at purchase `t`'s ρ; None (no limit) after the last purchase."""
+        """Return what a supporter would pay for a project of `cost` at the price per unit of cost of Equal Shares
+        purchase `t`; None (no limit) after the last purchase.
+        """
         return self._purchases[t].rho * cost if t < len(self._purchases) else None
 
     def _wins(self, t: int, project: Project, cost: Number, more: int, total: Fraction, full: bool) -> bool:
-        """Return whether the project is bought ahead of purchase `t`, if its supporters can pay `total` at that
-        purchase's ρ.
+        """Return whether Equal Shares would buy the project instead of purchase `t`, given `cost` and `more` extra
+        votes.
+
+        `total` is what its supporters can pay at that purchase's price per unit of cost; `full` is whether any of
+        them pays that price in full.
         """
         if total != cost or t == len(self._purchases):
             return total >= cost

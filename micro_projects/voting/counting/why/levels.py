@@ -104,15 +104,19 @@ class Levels:
         self._ended: dict[str, int] = {}
 
     def count(self, method: Method, project: Project, more: int) -> Ended:
-        """Return where Add1 stops for `method`, whose round has `project` changed in cost or by `more` extra
-        supporters.
+        """Recount under Equal Shares with a rising per-voter budget (Add1), with `project` changed in cost or given
+        `more` extra supporters.
+
+        Returns the number of raises, the projects bought and the next step's over-budget purchases.
         """
         found = self._count(Starts(method), project, more)
         self._ended[project.id] = found.raises
         return found
 
     def _count(self, starts: Starts, project: Project, more: int) -> Ended:
-        """Walk the levels to find where Add1 stops, batching the steps at which the project may be bought."""
+        """Return the final step and purchases of an Equal Shares recount with a rising per-voter budget (Add1),
+        evaluating in batches only the steps at which the changed project may be bought.
+        """
         levels, waiting, last = self._without(project), list[int](), 0
         # It often stops where this project's previous recount did.
         likely = self._ended.get(project.id, self._raises) + 1
@@ -134,14 +138,14 @@ class Levels:
         return starts.among(waiting, without) or starts.climbed(last)
 
     def _without(self, project: Project) -> Kept:
-        """Return the cached levels of the round without `project`; they are the round's own until it is bought."""
+        """Return the cached Equal Shares purchases, by range of per-voter budgets, for the round without `project`."""
         if project.id not in self._others:
             self._others[project.id] = Kept(self._until_bought(project))
         return self._others[project.id]
 
     def _until_bought(self, project: Project) -> Iterator[Known]:
-        """Yield the Add1 levels without `project`: the original ones until it is first bought, then recomputed
-        ones.
+        """Yield the ranges of per-voter budgets with the same Equal Shares purchases for the round without
+        `project`: the original ones until it is first bought, then recomputed ones.
         """
         place = self._standing.places[project.id]
         for known in self._all:
@@ -155,19 +159,21 @@ class Levels:
             yield known
 
     def _before(self, place: int, raises: int) -> Buys:
-        """Return the unchanged round's purchases before the project at this step; the round without it starts with
-        them too.
+        """Return what Equal Shares bought before project `place` after `raises` increases of the per-voter budget;
+        the round without that project starts with the same purchases.
         """
         buys = self._all.at(raises) or Buys()
         return buys.first(buys.projects.index(place)) if place in buys.projects else buys
 
     def _starts(self, standing: ScoredRound) -> Starts:
-        """Build the search over Add1 per-voter budgets for a modified round."""
+        """Build the helper that runs Equal Shares on a modified round at chosen steps of a rising per-voter budget
+        (Add1).
+        """
         return Starts(Method(standing, self._backing.shares(standing), rising=True, completed=False))
 
     def _may_buy(self, known: Known, project: Project, more: int) -> bool:
-        """Return False if the project is certainly not bought at any step of the level, at its cost or with `more`
-        supporters.
+        """Return False if Equal Shares certainly does not buy the project, at its cost or with `more` extra
+        supporters, at any per-voter budget in the range `known`.
         """
         if (project.id, more > 0) not in known.reach:
             self._reach(known, project, more > 0)
@@ -175,11 +181,10 @@ class Levels:
         return more >= reach if more else float(project.cost) <= reach
 
     def _reach(self, known: Known, project: Project, more: bool) -> None:
-        """Compute and cache the level's bound on the project's cost or, with `more`, on the extra supporters it
-        needs.
+        """Cache in `known`, a range of Equal Shares per-voter budgets, the highest cost at which the project could
+        be bought there or, with `more`, the fewest extra supporters it needs.
 
-        Uses ρ from the level's lowest per-voter budget and balances from its highest, so the bound holds
-        throughout.
+        Uses prices from the range's lowest budget and balances from its highest, so the bound holds throughout.
         """
         data, places, poorest, richest = (
             self._standing.data,
@@ -222,11 +227,13 @@ class Starts:
         return Lanes(self._shares, self._rank) if isinstance(self._shares, Shares) else None
 
     def _start(self, raises: int) -> Fraction:
-        """Return the per-voter budget after this many Add1 increments."""
+        """Return the Equal Shares per-voter budget after this many increments."""
         return self._starts[0] + raises * self._starts[1]
 
     def _rounded(self, raises: Sequence[int]) -> list[float]:
-        """Return the per-voter budgets for these Add1 steps as floats, each rounded once."""
+        """Return the Equal Shares per-voter budget after each of these numbers of increments, as floats rounded
+        once.
+        """
         common = lcm(*(amount.denominator for amount in self._starts))
         first, step = (int(amount * common) for amount in self._starts)
         return [(first + n * step) / common for n in raises]
@@ -234,9 +241,11 @@ class Starts:
     def _bought(
         self, raises: Sequence[int], without: Without | None = None, begun: Sequence[Buys] = ()
     ) -> Iterator[Buys]:
-        """Yield the purchases at each Add1 step in `raises`, using floats where they suffice.
+        """Yield and cache the Equal Shares purchases after each number of per-voter budget increments in `raises`,
+        using floats where they suffice.
 
-        With `without`, runs go only as far as needed to find where the count stops.
+        With `without`, the purchases of the round lacking the changed project, runs go only as far as needed to
+        find where the count stops.
         """
         found: Sequence[Buys | None] = [None] * len(raises)
         if raises and self._lanes:
@@ -249,27 +258,31 @@ class Starts:
             yield self._known[n]
 
     def _exactly(self, raises: int) -> Buys:
-        """Return the purchases at one Add1 step from an exact run, for cases that floats cannot decide."""
+        """Return the Equal Shares purchases after `raises` increments of the per-voter budget from an exact run,
+        for cases that floats cannot decide.
+        """
         course = self._run(self._start(raises))
         assert course is not None
         prices = [float(one.price * self._shares.electorate.unit) for one in course.bought]
         return Buys(tuple(course.projects), bool(course.short), prices, [0.0] * len(prices))
 
     def _found(self, raises: int, without: Without) -> Buys:
-        """Return the purchases computed for this Add1 step or, if it was skipped, those of the round `without` the
-        project.
+        """Return the cached Equal Shares purchases after `raises` increments of the per-voter budget or, if that
+        step was skipped, those of the round `without` the changed project.
         """
         return self._known.get(raises) or without.buys[raises]
 
     def at(self, raises: int, without: Without) -> Sequence[int]:
-        """Return all projects bought at an Add1 step that the count has reached, completing a partial run if
-        needed.
+        """Return the indexes of all projects that Equal Shares buys after `raises` increments of the per-voter
+        budget, completing a partial run if needed.
         """
         found = self._found(raises, without)
         return (found if found.whole else self._exactly(raises)).projects
 
     def among(self, raises: Sequence[int], without: Without) -> Ended | None:
-        """Return the result if Add1 stops at one of these steps, else None. It must not have stopped earlier."""
+        """Return the final step and purchases if raising the Equal Shares per-voter budget (Add1) stops at one of
+        the steps `raises`, else None. It must not have stopped earlier.
+        """
         for n, bought in zip(raises, self._bought(raises, without), strict=True):
             if n and not self.within(bought.projects):
                 return Ended(n - 1, self.at(n - 1, without), bought.projects)
@@ -280,9 +293,10 @@ class Starts:
     def levels(
         self, since: int, likely: int, begun: Callable[[int], Buys] = lambda raises: Buys()
     ) -> Iterator[Known]:
-        """Yield the levels from Add1 step `since` until more money could buy nothing more.
+        """Yield the ranges of Equal Shares per-voter budgets that make the same purchases, from increment `since`
+        until more money could buy nothing more.
 
-        `likely` is the step beyond which few levels are needed. `begun` gives a step's known first purchases.
+        `likely` is the step beyond which few are needed. `begun` gives a step's known first purchases.
         """
         while True:
             raises = range(since, since + min(MANY, abs(likely - since) + FEW))
@@ -295,8 +309,8 @@ class Starts:
                     since += len(level)
 
     def leap(self, raises: int, without: Without) -> int | None:
-        """Return a much later Add1 step up to which the purchases provably stay the same, or None if none is far
-        enough.
+        """Return a much higher number of per-voter budget increments up to which the Equal Shares purchases
+        provably stay the same, or None if none is far enough to be worth skipping to.
 
         A project cannot be bought until its supporters' starting budgets cover its cost. If only projects with very
         few supporters remain, that is thousands of steps away.
@@ -313,7 +327,9 @@ class Starts:
         return far if self._run(self._start(far), self._run(self._start(raises)), prove=True) else None
 
     def climbed(self, since: int) -> Ended:
-        """Run Add1 exactly from step `since` and return where it stops. It must not have stopped earlier."""
+        """Raise the Equal Shares per-voter budget with exact runs from increment `since`, and return the final step
+        and its purchases. The count must not have stopped earlier.
+        """
         ended: Ended | None = None
         for level in climb(self._run, *self._starts, since):
             if level.first and not self.within(level.course.projects):
@@ -331,20 +347,27 @@ class Kept:
         self._levels, self._found, self.buys = levels, list[Known](), list[Buys]()
 
     def __iter__(self) -> Iterator[Known]:
+        """Yield the ranges of per-voter budgets with the same Equal Shares purchases, computing and caching them as
+        needed.
+        """
         for at in count():
             if at == len(self._found) and not self._find():
                 return
             yield self._found[at]
 
     def at(self, raises: int) -> Buys | None:
-        """Return the purchases at Add1 step `raises`, computing levels as needed; None beyond the last level."""
+        """Return the Equal Shares purchases after `raises` increments of the per-voter budget, computing them if
+        needed; None past the step where everything is bought.
+        """
         while raises >= len(self.buys):
             if not self._find():
                 return None
         return self.buys[raises]
 
     def _find(self) -> bool:
-        """Fetch and cache the next level; return False if there is none."""
+        """Fetch and cache the next range of per-voter budgets with the same Equal Shares purchases; return False if
+        there is none.
+        """
         if known := next(self._levels, None):
             self._found.append(known)
             self.buys += known.buys
@@ -358,7 +381,9 @@ def changed(old: ScoredRound, project: Project, instead: Project) -> ScoredRound
 
 
 def purchase(project: Project, bought: Bought, unit: Number) -> Purchase:
-    """Convert a run's `Bought` to a `Purchase`, scaling its price by `unit` to the data's amounts."""
+    """Convert an internal Equal Shares purchase record to a `Purchase`, scaling its price by `unit` to the round's
+    amounts.
+    """
     price = bought.price * unit
     rho = price / project.cost if project.cost else Fraction(0)
     return Purchase(project.id, project.cost, rho, price, bought.full, bought.part)

@@ -75,7 +75,9 @@ def _some(projects: Sequence[str], voice: Voice) -> str:
 
 
 def beside(outcomes: Sequence[Outcome], at: int, voice: Voice) -> str:
-    """Describe how outcome number `at` differs from the first, and why; empty for the first itself."""
+    """Return sentences on how the winners of the counting rule at index `at` differ from the first rule's, and why;
+    empty for the first itself.
+    """
     one = outcomes[at]
     if at == 0:
         return ""

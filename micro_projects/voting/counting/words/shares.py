@@ -130,7 +130,9 @@ def votes(value: Number) -> str:
 
 
 def _facts(plain: Explanation, shares: Shares, voice: Voice) -> dict[str, str]:
-    """Return the formatted values for all placeholders in this module's messages."""
+    """Return the formatted names, amounts and counts that fill the sentences explaining a project's Equal Shares
+    result.
+    """
     amounts = {
         "cost": plain.cost,
         "remaining": plain.remaining,

@@ -134,7 +134,9 @@ def sentences(plain: Explanation, voice: Voice, winners: Winners = MappingProxyT
 
 
 def _facts(plain: Explanation, voice: Voice) -> dict[str, str]:
-    """Return the formatted values for all placeholders in the `OUTCOME` messages."""
+    """Return the formatted name, rank, amounts and scores that fill the sentence on why a project was or was not
+    funded.
+    """
     amounts = {"cost": plain.cost, "remaining": plain.remaining}
     amounts |= {"shortfall": plain.shortfall, "over_by": plain.over_by}
     scores = {"score": plain.score, "threshold": plain.threshold, "missed_by": plain.missed_by}
