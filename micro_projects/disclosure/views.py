@@ -127,6 +127,7 @@ def report(code: str) -> Any:
     one, form = queries.notice(code), ReportPosted()
 
     def do(at: datetime) -> None:
+        """Store the uploaded photo and record that the notice was posted on the board named in the form."""
         file_id = _kept(form, one, at)
         actions.report_posted(get_actor(), one, form.board.data, file_id, at)
 
@@ -140,7 +141,9 @@ def report(code: str) -> Any:
 
 
 def _kept(form: ReportPosted, one: Any, at: Any) -> int | None:
-    """Attach the form's uploaded photo to the notice's owner; return its file id, or None if there is none."""
+    """Attach the form's photo of a posted notice to the notice's cycle or project; return its file id, or None if
+    there is none.
+    """
     prepared = form.photo.prepared
     if prepared is None:
         return None

@@ -32,10 +32,11 @@ def desks(
     earlier: Sequence[Cycle] = (),
     decided: Collection[int | None] = (),
 ) -> list[Desk]:
-    """Return a community's service tiles, omitting any without a page. `running` is the number of notices open to
-    objection.
+    """Return the tiles (name, summary, URL) for the five services on a community's page, omitting any without a
+    page.
 
-    If the cycle has no active proposals, an `earlier` open cycle that is not in `decided` is shown instead.
+    `running` is the number of notices open to objection. If the cycle has no active proposals, an `earlier` open
+    cycle that is not in `decided` is shown instead.
     """
     talks, deciding = cycle, _deciding(at_hand.proposals)
     for one in earlier:

@@ -39,7 +39,9 @@ def notice_posted(notice: Notice, subjects: Sequence[Any], now: datetime) -> Non
 
 
 def withheld(log_id: int, index: int) -> None:
-    """Reindex the notice at this log position, and related proposals, after content was redacted or restored."""
+    """Update the search index for the notice at this log position, and related proposals, after content was
+    redacted or restored.
+    """
     notice = db.session.scalar(select(Notice).where(Notice.log_id == log_id, Notice.log_index == index))
     if notice is None:
         return
@@ -56,7 +58,9 @@ def forget_withheld(now: datetime) -> None:
 
 
 def _put_withheld(place_id: int, now: datetime) -> None:
-    """Reindex, using redacted text, all proposals by authors who have redactions in the community."""
+    """Update the search index, using redacted text, for all proposals by authors who have redactions in the
+    community.
+    """
     authors = [*withheld_words(place_id, SHOWN_STATES)]
     query = select(Proposal).where(Proposal.author_id.in_(authors), Proposal.version > 0)
     theirs = db.session.scalars(query).all()
@@ -82,15 +86,17 @@ def project_funded(project: Project, by: Actor, now: datetime) -> None:
 
 
 def list_published(place: Place, kind: str, lines: Sequence[ListLine], now: datetime) -> None:
-    """Start reindexing a newly published duty or service list: drop a batch of old entries and process one more
-    batch.
+    """Start updating the search index for a newly published duty or service list: drop a batch of old entries and
+    process one more batch. The scheduler does the rest.
     """
     _forget([entry_id for entry_id, _ in _of_list(place.path, kind).values()][:ENTRIES])
     some_of_list(place.id, kind)
 
 
 def some_of_list(place_id: int, kind: str) -> bool:
-    """Process one batch of reindexing an area's newest duty or service list, and return whether there was any work."""
+    """Do one batch of updating the search index for an area's newest duty or service list; return False once
+    nothing is left to do.
+    """
     edition, path = lists.newest(place_id, kind), db.session.get_one(Place, place_id).path
     assert edition is not None
     there = _of_list(path, kind)
@@ -117,7 +123,9 @@ def some_of_list(place_id: int, kind: str) -> bool:
 
 
 def _of_list(path: str, kind: str) -> dict[str, tuple[int, datetime]]:
-    """Return line code -> (search entry id, edition time) for an area's indexed list."""
+    """Return line code -> (search entry id, edition time) for the search index entries of an area's duty or service
+    list.
+    """
     query = select(SearchEntry.code, SearchEntry.id, SearchEntry.at)
     rows = db.session.execute(query.where(SearchEntry.kind == kind, SearchEntry.path == path))
     return {code: (entry_id, at) for code, entry_id, at in rows}
@@ -130,7 +138,7 @@ def _forget(entry_ids: Sequence[int]) -> None:
 
 
 def _excerpt(body: str) -> str:
-    """Return the first `EXCERPT` characters of the text, with whitespace collapsed."""
+    """Return the first 120 characters of the text, with whitespace collapsed, for a search result."""
     return " ".join(body.split())[:EXCERPT]
 
 

@@ -18,19 +18,25 @@ _NEW = ~exists().where(DueWork.job == LIST, DueWork.key == cast(ListEdition.id, 
 
 
 def editions(now: datetime) -> Iterator[Due]:
-    """Yield a due job for each list edition that has not been fully indexed."""
+    """Yield a scheduler job item for each edition of a duty or service list that is not yet fully in the search
+    index.
+    """
     for edition_id, at in db.session.execute(select(ListEdition.id, ListEdition.at).where(_NEW)):
         yield Due(str(edition_id), at)
 
 
 def index_some(due: Due, now: datetime) -> bool:
-    """Index one more batch of the due edition's list and return whether there was any work."""
+    """Add one more batch of a job item's duty or service list to the search index; return whether there was any
+    work.
+    """
     edition = db.session.get_one(ListEdition, int(due.key))
     return indexing.some_of_list(edition.place_id, edition.kind)
 
 
 def whole(due: Due, now: datetime) -> None:
-    """Do nothing: `index_some` has already done the job's work in batches."""
+    """Do nothing. This is the required final step of the search indexing job, whose work is all done in batches by
+    `index_some`.
+    """
 
 
 JOBS = (Job(LIST, editions, whole, among=exists(select(ListEdition.id).where(_NEW)), piece=index_some),)

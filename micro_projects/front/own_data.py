@@ -81,7 +81,9 @@ def page(who: Actor, now: datetime) -> dict[str, Any]:
 def _select_page(
     person_id: int,
 ) -> Select[int, int, int, int, int, int, int, int, int, int, *tuple[Any, ...]]:
-    """Build the query that counts the person's rows in each `WRITTEN` table."""
+    """Build the query for the personal data page: one count per table of content written by or to the person
+    (`WRITTEN`).
+    """
     each = [_counted(table, column, person_id) for table, (column, _name) in WRITTEN.items()]
     return select(*each)
 

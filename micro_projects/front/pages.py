@@ -140,9 +140,9 @@ def _open_now(
     *,
     under_way: bool = False,
 ) -> Open | None:
-    """Return the main action open to the user in the community, or None.
+    """Return the most urgent action to suggest to the visitor in a community, such as proposing or voting, or None.
 
-    During voting it checks their status on the round's roll.
+    `line` is the cycle's progress. During voting it looks up whether they are eligible and have voted.
     """
     voter, marked = None, None
     if who and line and line.round and line.standing.why == "voting":
@@ -192,7 +192,9 @@ def _running(shown: Sequence[queries.Shown], known: dict[int, Place], now: datet
 
 
 def _overdue(late: Sequence[tuple[Proposal, datetime]], now: datetime) -> list[dict[str, Any]]:
-    """Return template rows for overdue approvals, with the working days overdue (P14)."""
+    """Return template rows (title, URL, deadline, working days late) for proposals whose approval by the
+    sub-district is overdue (P14).
+    """
     calendar = places.calendar() if late else None
     return [
         {

@@ -88,7 +88,7 @@ def progress(
 
 
 def _vote(one: Round, now: datetime) -> Vote:
-    """Summarise a voting round for the stage rules."""
+    """Return the facts about a voting round that are needed to work out which stage its budgeting cycle is at."""
     return Vote(
         one.state == "adopted",
         one.opens_at,
@@ -198,7 +198,9 @@ _DATED = ("propose", "notice", "vote", "ballot")
 
 
 def _pages(place: Place, now_at: Progress | None, sessions: Sequence[CouncilSession]) -> dict[str, str]:
-    """Return the URL for each `Offer.page` key; empty where the page is unavailable."""
+    """Return the URLs for the actions that a community's page can suggest (propose, vote, object and so on), by
+    page key; empty where the page is unavailable.
+    """
     pages = {
         "plan": link("cycles.plan", place=place.code),
         "convene": link("council.convene", place=place.code),

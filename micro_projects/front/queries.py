@@ -123,8 +123,8 @@ class Shown(NamedTuple):
 
 
 def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
-    """Return these cycles' stage notices (C1, D1–D3) and the `RUNNING` soonest-ending notices under `path`, oldest
-    first.
+    """Return, oldest first, these cycles' notices of rules, proposals, deliberation and results, plus the 20
+    running notices under the area `path` that end soonest. Each comes with its subject and objection counts.
     """
     found: dict[int, Shown] = {}
     for n, outage, *counted in db.session.execute(*_notices(cycle_ids, path, now)):
@@ -138,7 +138,11 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
 
 @built_once
 def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tuple[Any, ...]]:
-    """Build the query for stage notices and running notices, with their counts and any uncompensated outage."""
+    """Build the query for these cycles' main notices and the soonest-ending running notices under the area `path`.
+
+    Rows are the notice, any outage it has not been extended for, and counts of subjects, released subjects, open
+    objections, upheld procedural objections, proposals on the ballot and projects.
+    """
     subjects, released = (
         _of_notice(what, NoticeSubject.notice_id)
         for what in (func.count(), func.count(NoticeSubject.released_at))
@@ -185,19 +189,27 @@ def meetings(
 
 @built_once
 def _meetings(path: str) -> Select[CouncilSession, Round]:
-    """Build the query for live sessions and all non-void rounds under `path`."""
+    """Build the query for upcoming or running council sessions and all non-void voting rounds under the area
+    `path`.
+    """
     return _met(path, SubjectRow.place_id.in_(places.ids_below(path)))
 
 
 @built_once
 def _meetings_of(path: str, cycle_ids: Sequence[int], open_in: int) -> Select[CouncilSession, Round]:
-    """Build the query for live sessions, these cycles' rounds and open rounds in community `open_in`."""
+    """Build the query for upcoming or running council sessions, these cycles' voting rounds and the open rounds in
+    community `open_in`, under the area `path`.
+    """
     running = and_(SubjectRow.place_id == open_in, Round.state == "open")
     return _met(path, SubjectRow.cycle_id.in_(cycle_ids), running)
 
 
 def _met(path: str, *counting: ColumnElement[bool]) -> Select[CouncilSession, Round]:
-    """Build the query for live sessions and for non-void rounds that match any `counting` condition, under `path`."""
+    """Build the query for upcoming or running council sessions, and non-void voting rounds that match any
+    `counting` condition, under the area `path`.
+
+    Each row is (session, None) or (None, round).
+    """
     live = CouncilSession.state.in_(("convened", "checking_in", "open"))
     of_rounds = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
     of_rounds = of_rounds.where(
@@ -247,9 +259,10 @@ def at_hand(cycle_id: int, place_id: int) -> AtHand:
 
 @built_once
 def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
-    """Build the union query of (name, number) rows for `AtHand`.
+    """Build the union query of (name, number) rows for a community page's headline figures.
 
-    Names starting with a dot are not proposal states.
+    A name is a proposal state with its count in the cycle, or starts with a dot: roll size, unfinished projects,
+    open service requests and project years.
     """
     here = SubjectRow.place_id == place_id
     roll = select(literal(".roll"), func.count()).where(
@@ -310,7 +323,7 @@ def unready(check: Callable[[], str]) -> str:
     why = "the database does not answer"
 
     def fine() -> bool:
-        """Run the check, store its reason and return whether it passed."""
+        """Run the readiness check, save its failure reason in `why` and return whether it passed."""
         nonlocal why
         why = check()
         return not why

@@ -20,7 +20,7 @@ def search_any(
     limit: int = 20,
     but: Collection[int] = (),
 ) -> Sequence[SearchEntry]:
-    """Return the newest entries that contain all the terms of any one list in `ways`.
+    """Return the newest search index entries that contain all the terms of any one list in `ways`.
 
     Filters by `kinds` and area `path`. `before` is the pagination id and `but` lists ids to exclude.
     """
@@ -43,7 +43,9 @@ def search_any(
 
 
 def _holding(terms: Sequence[str]) -> Select[int]:
-    """Build the query for ids of entries that contain all the terms, driven by the longest (probably rarest)."""
+    """Build the query for the ids of search index entries that contain all the terms, driven by the longest
+    (probably rarest).
+    """
     first, *others = sorted(terms, key=len, reverse=True)
     query = select(SearchTerm.entry_id).where(SearchTerm.term == first)
     for term in others:

@@ -20,8 +20,8 @@ term.
 
 
 def indexed(title: str, body: str) -> list[str]:
-    """Return an entry's distinct terms: bigrams and words, plus single characters from the title or next to a digit
-    or letter.
+    """Return the distinct search terms to index for an item: bigrams and words, plus single characters from the
+    title or next to a digit or letter.
     """
     body = body[:MOST_INDEXED]
     singles = [term for character in (*title, *_BESIDE_SIGN.findall(body)) for term in bigrams(character)]
@@ -74,5 +74,7 @@ def nearly(typed: str) -> list[list[str]]:
 
 
 def asked(typed: str) -> list[str]:
-    """Return a query's first `MOST_ASKED` distinct terms, all of which an entry must contain."""
+    """Split a search query into at most eight distinct terms (character bigrams and words), all of which a result
+    must contain.
+    """
     return list(dict.fromkeys(bigrams(typed)))[:MOST_ASKED]

@@ -52,7 +52,7 @@ def head() -> Head | None:
 
 @built_once
 def _head() -> Select[Any]:
-    """Build the query for the current log's size, signed size and open alarm."""
+    """Build the query for the current log's id, code, origin, size, signed size and open signing alarm id."""
     signed = select(func.max(LogCheckpoint.size)).where(LogCheckpoint.log_id == Log.id).scalar_subquery()
     alarm = (
         select(func.max(LogAlarm.id))
@@ -111,7 +111,7 @@ def _newest() -> Select[Log, LogCheckpoint]:
 
 
 def waiting(row: Signed) -> Sequence[LogEntry]:
-    """Return up to `MOST_SHOWN` of a log's unsigned entries, newest first."""
+    """Return the newest 20 of a log's entries that no checkpoint covers yet."""
     if row.log.size == row.size:
         return []
     query = select(LogEntry).where(LogEntry.log_id == row.log.id, LogEntry.index >= row.size)

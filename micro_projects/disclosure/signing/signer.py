@@ -149,7 +149,10 @@ def _keyring(head: Head, folder: Path) -> Keyring:
 
 
 def _memory(head: Head, folder: Path, ring: Keyring) -> Kept | None:
-    """Return the signer's saved checkpoint, or None if there is none. Raises `NotSigned` if it is invalid."""
+    """Return the last checkpoint that the log signer saved in its key directory, or None if there is none.
+
+    Raises `NotSigned` if its signature is invalid.
+    """
     text = log_keys.kept(folder, head.code)
     if text is None:
         return None
@@ -172,7 +175,9 @@ def memory(head: Head, folder: Path) -> Checkpoint | None:
 
 
 def lost(head: Head, last: Checkpoint) -> str | None:
-    """Return why the database does not extend checkpoint `last` (`restored` or `differs`), or None if it does."""
+    """Return why the log in the database does not extend the signed checkpoint `last`: `restored` if it is shorter,
+    `differs` if it diverges. None if it extends it.
+    """
     if head.size < last.size:
         return "restored"
     try:
@@ -222,7 +227,8 @@ def _compare(head: Head, kept: Kept) -> None:
 
 
 def extended(head: Head, kept: Checkpoint | None) -> bytes:
-    """Return the log's current root after verifying that it extends `kept` and matches the new entries.
+    """Return the log's current Merkle root after verifying that its stored tree extends the checkpoint `kept` and
+    matches the new entries.
 
     Raises `NotSigned` otherwise.
     """

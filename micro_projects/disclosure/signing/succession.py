@@ -46,7 +46,9 @@ def after_restore(folder: Path, base_url: str) -> Log | None:
 
 
 def _after_one_restore(folder: Path, base_url: str) -> Log | None:
-    """Start and return one successor log if the current log does not extend its saved checkpoint, else None."""
+    """Start and return a successor log if, after a database restore, the current log no longer extends the signer's
+    saved checkpoint; otherwise None.
+    """
     with log_keys.alone(folder):
         head = log_queries.head()
         last = signing.memory(head, folder) if head else None

@@ -47,7 +47,9 @@ def logs() -> Any:
 
 
 def _told(each: Signed, every: Sequence[Signed]) -> dict[str, Any]:
-    """Return a log's JSON summary: id, origin, signed size and successor."""
+    """Return a log's JSON summary: id, origin, signed size, whether it is the current log, and its successor among
+    `every`.
+    """
     later = [other.log.code for other in every if other.log.id > each.log.id]
     return {
         "id": each.log.code,

@@ -107,7 +107,9 @@ def _data(about: Scope, heads: list[Head]) -> dict[str, bytes]:
 
 
 def _log(about: Scope, head: Head) -> Files:
-    """Yield (path, content) for one log's checkpoint, entries, keys, parts, proofs and tiles."""
+    """Yield (path, content) for one log's files in an evidence bundle: checkpoint, entries, keys, attachments,
+    proofs and tiles.
+    """
     code, inside = head.log.code, queries.upto(about, head)
     if head.checkpoint.size:
         yield "checkpoint", head.checkpoint.note.encode()

@@ -82,7 +82,7 @@ class Head(NamedTuple):
 
     @property
     def size(self) -> int:
-        """Return how many of the log's entries can be proven."""
+        """Return how many of the log's entries an evidence bundle can prove: those covered by its checkpoint."""
         return self.checkpoint.size
 
 
@@ -151,7 +151,9 @@ def _or_empty(log: Log, signed: LogCheckpoint | None) -> LogCheckpoint:
 
 
 def _is_named(head: Head, later: Log) -> bool:
-    """Return whether `later` directly succeeds the log and opens by listing its unsigned leaves."""
+    """Return whether the log in `head` has entries beyond its last checkpoint whose hashes its direct successor,
+    `later`, lists.
+    """
     if head.log.size == head.size:
         return False
     following = db.session.scalar(select(func.min(Log.id)).where(Log.id > head.log.id))
@@ -206,13 +208,15 @@ def within(about: Scope) -> ColumnElement[bool]:
 
 
 def upto(about: Scope, head: Head) -> ColumnElement[bool]:
-    """Return the SQL condition for a bundle's entries in one log: `within` or `guests`, up to the provable size."""
+    """Return the SQL condition for one log's entries in an evidence bundle: those in its scope or from related
+    council sessions, up to the provable size.
+    """
     return and_(or_(within(about), guests(about, head)), LogEntry.index < head.size)
 
 
 def guests(about: Scope, head: Head) -> ColumnElement[bool]:
-    """Return the SQL condition for the entries of any cycle's sessions that had an item of this cycle on the
-    agenda.
+    """Return the SQL condition for the extra log entries that an evidence bundle needs: those of council sessions,
+    of any cycle, with an item of this cycle on the agenda.
 
     Only sessions with minutes count: until then the agenda can grow, and a checkpoint's bundle must not change.
     """
@@ -247,7 +251,9 @@ def indices(about: Scope, head: Head) -> list[int]:
 
 
 def files(about: Scope, head: Head, texts: Sequence[str]) -> Iterator[ContentPart]:
-    """Yield the bundle's unredacted parts whose media type is not in `texts`, in path order."""
+    """Yield the unredacted attachments of a log's entries in an evidence bundle, in path order: the content parts
+    whose media type is not in `texts`.
+    """
     of_entry = and_(LogEntry.log_id == ContentPart.log_id, LogEntry.index == ContentPart.index)
     query = (
         select(ContentPart)

@@ -15,7 +15,7 @@ from micro_projects.verification.verifying.readable.vocabulary import load_revis
 
 
 def page(about: Scope, heads: list[Head]) -> bytes:
-    """Return the readable page of the bundle for `about` at these checkpoints."""
+    """Render `index.html`, the human-readable page of the evidence bundle for `about` at these log checkpoints."""
     logs = [
         SignedLog(
             head.log.code,

@@ -8,13 +8,17 @@ from micro_projects.verification.verifying.readable.vocabulary import load_revis
 
 
 def find_changes() -> dict[str, str]:
-    """Return the entries that the latest revision lacks or words differently. Needs an application."""
+    """Return the application's current labels and formats that are missing or different in the stored vocabulary of
+    the evidence bundle's page. Needs an application context.
+    """
     stored = load_vocabulary(len(load_revisions()))
     return {key: text for key, text in sorted(_collect_entries().items()) if stored.get(key) != text}
 
 
 def _collect_entries() -> dict[str, str]:
-    """Return the application's current labels, formats and sort ranks as vocabulary entries."""
+    """Return the application's current labels, formats and sort ranks for log entries, keyed as in the vocabulary
+    of the evidence bundle's page.
+    """
     entries = {f"kind:{kind.code}": kind.name for kind in disclosure_kinds}
     entries |= {f"code:{key}:{code}": name for key, code, name in disclosure_codes}
     entries |= {f"label:{key}": label for key, label in words.LABELS.items()}

@@ -107,6 +107,9 @@ def as_json(report: Report, language: str) -> dict[str, object]:
     """Return the report as a JSON-serialisable dict."""
 
     def told(check: str, where: str, code: str, facts: dict[str, str | int]) -> dict[str, str]:
+        """Return one verifier fault or unchecked item as a JSON object with its check, location, translated message
+        and code.
+        """
         what = words.say(words.WORDS, code, language, facts)
         return {"check": check, "where": where, "what": what, "code": code}
 

@@ -24,7 +24,7 @@ def listed(raw: bytes) -> list[Any]:
 
 
 def named(handovers: Sequence[Any]) -> list[note.Verifier]:
-    """Return the keys that the rotation proofs claim as their signers, unverified."""
+    """Return the keys that a log's key rotation proofs claim as their signers, unverified."""
     keys: list[note.Verifier] = []
     for one in handovers:
         with suppress(shape.Malformed, note.BadNote):
@@ -49,9 +49,10 @@ def follow(
 
 
 def _added(handover: Any, index: int, keys: Sequence[note.Verifier]) -> note.Verifier | None:
-    """Return the new key that a rotation proof establishes, or None.
+    """Return the new signing key that a log's key rotation proof establishes at entry `index`, or None if the proof
+    is invalid.
 
-    Raises `BadNote` unless one of `keys` signed it.
+    Raises `BadNote` unless one of the trusted `keys` signed its checkpoint.
     """
     head = checkpoint.parse(note.open_note(shape.text(handover, "checkpoint"), keys).text)
     form = shape.mapping(handover, "disclosure")

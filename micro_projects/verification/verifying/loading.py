@@ -13,9 +13,11 @@ from micro_projects.verification.verifying.report import Fault, Report, Unreadab
 
 
 def load(case: Case, report: Report, progress: Progress) -> None:
-    """Read and check every entry into `case`. Raises `Unreadable` if the retained data exceeds `MOST_KEPT`.
+    """Read every log entry of the source being verified into `case`, adding the results of its hash checks to
+    `report`.
 
-    The newest log goes first, because it may list unsigned entries of its predecessor.
+    Raises `Unreadable` if the retained data exceeds `MOST_KEPT`. The newest log goes first, because it may list
+    unsigned entries of its predecessor.
     """
     kept = 0
     for log in reversed(case.logs.values()):
@@ -36,7 +38,9 @@ def load(case: Case, report: Report, progress: Progress) -> None:
 
 
 def _take(case: Case, log: Log, report: Report, one: Told) -> int:
-    """Check one entry's leaf and content; return how many of its bytes are retained in memory."""
+    """Verify one log entry's leaf and content hashes, adding to `report`, and keep it on `log` if later checks need
+    it. Return how many bytes are retained.
+    """
     if isinstance(one.raw, Fault):
         report.add("leaf", [one.raw])
         return 0

@@ -59,7 +59,7 @@ class Unseen:
             acts.setdefault(entry.kind.removeprefix("money."), case.place(entry))
 
     def before(self, subject: str, place: Place) -> set[str]:
-        """Return the posting types of a subject's entries without facts that precede log position `place`."""
+        """Return the ledger posting types of a subject's redacted money entries that precede log position `place`."""
         return {act for act, at in self._first.get(subject, {}).items() if at < place}
 
 
@@ -67,6 +67,9 @@ def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[ReportLine]:
     """Collect the postings into `found` by cycle, yielding faults for duplicate, mismatched or out-of-order ones."""
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Add one money log entry's postings or statement to its cycle's ledger, yielding faults for duplicate,
+        mismatched or out-of-order postings.
+        """
         facts = entry.facts
         assert facts is not None
         if entry.kind != YEAR and "postings" not in facts:

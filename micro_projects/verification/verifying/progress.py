@@ -31,7 +31,7 @@ class Progress:
         self._clear()
 
     def _draw(self, name: str, done: int, total: int) -> None:
-        """Redraw the bar, at most every `_EVERY` seconds and not in the first `_AFTER`."""
+        """Redraw the terminal progress bar, at most ten times a second and not during the first second."""
         now = time.monotonic()
         if now - self._began < _AFTER or now - self._drawn < _EVERY:
             return

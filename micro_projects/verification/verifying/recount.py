@@ -34,7 +34,9 @@ class Result:
 
 
 def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], str]:
-    """Parse and validate `records.csv` against the frozen terms; return (ballots, fault code or empty string)."""
+    """Parse a voting round's published ballots (`records.csv`) and validate them against its frozen rules; return
+    (ballots, fault code or empty string).
+    """
     try:
         rows = list(csv.reader(io.StringIO(records.decode("utf-8"), newline=""), strict=True))
     except (UnicodeDecodeError, csv.Error):
@@ -79,9 +81,10 @@ def _may(terms: Terms, ballot: Ballot) -> bool:
 
 
 def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, int] | None) -> Result:
-    """Count the ballots by the frozen rule. Raises `Refused` or `ValueError` if the frozen terms are inconsistent.
+    """Recount a voting round's ballots by the rules frozen before voting and return the result.
 
-    `lot` holds the tie-break ranks: None if no draw was prepared, and empty if its order is unknown.
+    `lot` holds the tie-break ranks: None if no draw was prepared, and empty if its order is unknown. Raises
+    `Refused` or `ValueError` if the rules are inconsistent.
     """
     lines = shape.get_list(frozen, "projects")
     if len(lines) > MOST_PROJECTS:
@@ -121,7 +124,7 @@ def least_score(frozen: dict[str, Any], ballots: int) -> int | None:
 
 
 def _optional(frozen: dict[str, Any], name: str) -> int:
-    """Return the integer `name` from the frozen terms, or 0 if it is absent."""
+    """Return the integer `name` from a voting round's frozen rules, or 0 if it is absent."""
     return shape.number(frozen, name) if frozen.get(name) is not None else 0
 
 

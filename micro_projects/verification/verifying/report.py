@@ -92,6 +92,7 @@ class Report:
         result: list[T] = []
 
         def said() -> Iterator[ReportLine]:
+            """Pass through a check's report lines and save the generator's return value in `result`."""
             result.append((yield from lines))
 
         self.add(check, said())

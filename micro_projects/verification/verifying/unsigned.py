@@ -27,7 +27,9 @@ def take_in(case: Case, log: Log) -> None:
 
 
 def _named(begun: Entry) -> tuple[int, int]:
-    """Return the first index whose leaf a `log.begun` entry lists, and the previous log's size."""
+    """Return the index range (first, end) of the previous log's unsigned entries whose hashes a successor's
+    `log.begun` entry lists. Raises `Malformed` if the list is invalid.
+    """
     held, (count, rest) = shape.number(begun.facts, "held_size"), divmod(len(begun.leaves), HASH)
     if rest or count > held or (count and held > MOST_LEAVES):
         raise shape.Malformed(LEAVES)
@@ -35,7 +37,11 @@ def _named(begun: Entry) -> tuple[int, int]:
 
 
 def told(case: Case, begun: Entry) -> Iterator[ReportLine]:
-    """Report the previous log's unsigned entries, given its successor's `log.begun`. Runs under `consistency`."""
+    """Yield the verifier's report lines about entries that a log left unsigned, given its successor's first entry
+    `begun`.
+
+    They are unchecked; a checkpoint older than the successor implies is a fault.
+    """
     if "held_size" not in shape.mapping(begun.facts):
         return
     name, (first, held) = shape.text(begun.facts, "predecessor"), _named(begun)

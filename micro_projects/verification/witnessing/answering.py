@@ -95,6 +95,7 @@ def server(memory: Memory, port: int, seconds: Callable[[], int]) -> ThreadingHT
                 self._say(answer(memory, self.rfile.read(int(length)), seconds))
 
         def _say(self, said: Answer) -> None:
+            """Send `said` as the HTTP response, with its status, content type and body."""
             body = said.body.encode()
             self.send_response(said.status)
             self.send_header("Content-Type", said.media)

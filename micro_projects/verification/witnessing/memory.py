@@ -83,7 +83,9 @@ class Memory:
     def learn(
         self, log: Log, read: note.Note, told: Sequence[note.Verifier], shown: Sequence[Any] = ()
     ) -> None:
-        """Trust those keys in `told` that signed the note `read` and that the rotation proofs `shown` vouch for."""
+        """Make the witness trust a log's new signing keys: those in `told` that signed the checkpoint note `read`
+        and that the key rotation proofs `shown` vouch for.
+        """
         proved = handovers.follow(log.keys, shown, log.since)
         by = {(one.name, one.key_hash): one.signature for one in read.signatures}
         new = [
@@ -96,12 +98,16 @@ class Memory:
             self.knows_keys(log, 1 + max(proved[key] for key in new))
 
     def knows_keys(self, log: Log, size: int) -> None:
-        """Record that keys announced in the log's first `size` entries must not be newly trusted."""
+        """Save that the witness has seen all signing keys announced in the log's first `size` entries, so that
+        retired ones cannot be trusted again.
+        """
         log.since = size
         _write(log.folder / "since", str(size))
 
     def retire(self, log: Log, read: note.Note) -> None:
-        """If the oldest trusted key did not sign the accepted note `read`, trust only the keys that did."""
+        """Finish a log's key rotation for the witness: if the oldest trusted key did not sign the accepted
+        checkpoint `read`, trust only the keys that did.
+        """
         if log.keys[0] not in read.keys:
             _trust(log, [key for key in log.keys if key in read.keys])
 

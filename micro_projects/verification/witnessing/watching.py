@@ -158,7 +158,9 @@ def _keys(fetcher: Fetcher, code: str, given: str) -> list[note.Verifier]:
 
 
 def _has_strangers(raw: str, keys: list[note.Verifier]) -> bool:
-    """Return whether a note has a signature in the log's name from a key that is not in `keys`."""
+    """Return whether a signed checkpoint has a signature in the log's name from a key that is not in `keys`, which
+    suggests a key rotation.
+    """
     with suppress(note.BadNote):
         signing = {one.key_hash for one in note.split(raw)[1] if raw.startswith(f"{one.name}\n")}
         return bool(signing - {one.key_hash for one in keys})

@@ -31,6 +31,9 @@ def consistency(case: Case) -> Iterator[ReportLine]:
     begun: list[tuple[str, str]] = []
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Note the predecessor named by a successor log's first entry (`log.begun`) and return the verifier's
+        report lines for that claim.
+        """
         begun.append((shape.text(entry.facts, "predecessor"), shape.text(entry.facts, "predecessor_origin")))
         return _goes_on(case, entry)
 
@@ -63,7 +66,8 @@ def consistency(case: Case) -> Iterator[ReportLine]:
 
 
 def _proves_key(known: Known, lines: Sequence[ReportLine]) -> bool:
-    """Return whether `known` authenticates the log's key, given the results of comparing them.
+    """Return whether a checkpoint that the user supplied authenticates the log's signing key, given the report
+    `lines` from comparing them.
 
     Only a printed notice or signed note can; a bare size and root does not identify the signer.
     """
@@ -81,7 +85,9 @@ def _fingerprint(key: bytes) -> str:
 
 
 def _goes_on(case: Case, entry: Entry) -> Iterator[ReportLine]:
-    """Check that a `log.begun` entry cites its predecessor's last signed root, if that log is available."""
+    """Yield the verifier's report lines on whether a successor log's first entry (`log.begun`) cites its
+    predecessor's last signed root, and on that log's unsigned entries.
+    """
     name, size = shape.text(entry.facts, "predecessor"), shape.number(entry.facts, "signed_size")
     before = case.logs.get(name)
     if entry.index or (before and case.place(entry)[0] != list(case.logs).index(name) + 1):
@@ -112,7 +118,9 @@ def _meant(case: Case, known: Known) -> list[Log]:
 
 
 def _of(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
-    """Check one log's root, and any key or content hash, against a known checkpoint."""
+    """Yield the verifier's report lines from comparing one log's root, and any key or content hash, with a
+    checkpoint that the user supplied.
+    """
     where = case.record.where(log.id, "checkpoint")
     if known.note:
         yield from _signed(case, log, known)
@@ -130,7 +138,9 @@ def _of(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
 
 
 def _signed(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
-    """Check that a known checkpoint note was signed by the log's key or a proven predecessor of it."""
+    """Yield a verifier fault unless the checkpoint note that the user supplied was signed by the log's key or a
+    proven predecessor of it.
+    """
     where = case.record.where(log.id, "key")
     try:
         from micro_projects.kernel.tlog import note
@@ -139,6 +149,7 @@ def _signed(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
         return
 
     def signed(key: bytes) -> bool:
+        """Return whether the checkpoint note that the user supplied is validly signed by this public key."""
         try:
             return bool(note.open_note(known.note, [note.Verifier(known.origin, key)]))
         except note.BadNote:
@@ -150,7 +161,11 @@ def _signed(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
 def _by_key(
     case: Case, log: Log, size: int, is_known: Callable[[bytes], bool], other: Fault
 ) -> Iterator[ReportLine]:
-    """Yield the fault `other` unless the key known at `size`, or a proven successor, signed the log's checkpoint."""
+    """Yield the verifier fault `other` unless the log's checkpoint was signed by a key that satisfies `is_known`,
+    or by one rotated from it after log size `size`.
+
+    If the log claims a rotation but has no proofs, report it as unchecked instead.
+    """
     from micro_projects.verification.verifying import handovers  # needs cryptography
 
     if any(is_known(key) for key in log.keys):

@@ -23,7 +23,11 @@ AS_TEXT = {"text/plain", "application/json"}
 def content(
     record: Record, log: Log, entry: Entry, told: dict[str, Any]
 ) -> Generator[ReportLine, None, None]:
-    """Check an entry's manifest and parts in its JSON form `told`, storing the verified facts on `entry`."""
+    """Verify a log entry's manifest and content parts in its JSON form `told` against their hashes, yielding report
+    lines.
+
+    Verified facts are stored on `entry` and missing parts are recorded on `log`.
+    """
     raw = shape.text(told, "manifest").encode("utf-8")
     if sha256(raw).digest() != log.contents[entry.index]:
         yield fault(entry.where, "other_content")
@@ -58,7 +62,9 @@ def content(
 def _part(
     record: Record, log: Log, entry: Entry, line: dict[str, Any], part: dict[str, Any]
 ) -> Generator[ReportLine, None, bytes | None]:
-    """Check one part against its manifest line; return its bytes, or yield a fault and return None."""
+    """Verify one content part of a log entry against the size and salted hash in its manifest `line`; return its
+    bytes, or yield a fault and return None.
+    """
     name, media = shape.text(line, "name"), shape.text(line, "media")
     if shape.text(part, "media") != media:
         yield fault(entry.where, "part_media", part=name)
@@ -97,10 +103,15 @@ def _keep(entry: Entry, name: str, body: bytes) -> None:
 
 
 def withheld(case: Case) -> Iterator[ReportLine]:
-    """Check that a redaction in force covers every missing part. Runs under `content` after all entries are read."""
+    """Yield a verifier report line for each missing content part of a log entry: unchecked if a published redaction
+    covers it, otherwise a fault.
+    """
     in_force: dict[str, set[tuple[str, int, str]]] = {}
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Update the redactions in force from one log entry: add a new one, yielding any faults in it, or drop one
+        overturned on appeal.
+        """
         if entry.kind == "redaction":
             yield from _redaction(entry, in_force)
         elif entry.kind == "redaction.appeal_decided" and shape.flag(entry.facts, "upheld"):
@@ -117,7 +128,9 @@ def withheld(case: Case) -> Iterator[ReportLine]:
 
 
 def _redaction(entry: Entry, in_force: dict[str, set[tuple[str, int, str]]]) -> Iterator[ReportLine]:
-    """Check a redaction entry's ground, two authorities and target, and add its parts to `in_force`."""
+    """Yield verifier faults if a redaction's log entry lacks two authorities or targets a later entry, and add the
+    content it covers to `in_force`.
+    """
     facts = entry.facts
     log, index = shape.text(facts, "log"), shape.number(facts, "index")
     shape.text(facts, "ground")

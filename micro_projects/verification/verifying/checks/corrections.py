@@ -13,7 +13,9 @@ _AGAIN = re.compile(r"\.[2-9]$|\.[1-9][0-9]+$")
 
 
 def corrections(case: Case) -> Iterator[ReportLine]:
-    """Check that each `supersedes` reference points to an earlier entry with the same subject."""
+    """Yield the verifier's report lines on whether each correcting log entry points to an earlier entry with the
+    same subject.
+    """
     for log in case.logs.values():
         for index, entry in sorted(log.entries.items()):
             back = entry.supersedes

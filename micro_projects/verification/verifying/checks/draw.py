@@ -35,6 +35,9 @@ def draw(case: Case) -> Iterator[ReportLine]:
     by_forum: dict[str, Known] = {}
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Record or verify one log entry of a forum's random participant selection (population, order, result or
+        replacement), yielding report lines.
+        """
         if entry.kind == "forum.population":
             known = _known(entry)
             by_population[shape.text(entry.facts, "population")] = known
@@ -48,6 +51,9 @@ def draw(case: Case) -> Iterator[ReportLine]:
             yield from _replaced(entry, by_forum.get(entry.code))
 
     def untold(entry: Entry) -> None:
+        """Forget a forum's selection state when its population or a replacement is redacted, so that later steps
+        count as unchecked.
+        """
         if entry.kind in ("forum.population", "forum.replaced"):
             by_forum.pop(entry.code, None)  # the next invitee depends on all earlier ones
 

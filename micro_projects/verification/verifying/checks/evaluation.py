@@ -23,6 +23,9 @@ def evaluation(case: Case) -> Iterator[ReportLine]:
     packs: dict[str, dict[str, int]] = {}
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Record or verify one log entry for the check of resident evaluations (cycle rules, random draw, invitees
+        or result), yielding report lines.
+        """
         facts = entry.facts
         if entry.kind == "notice.C1":
             pack = shape.mapping(facts, "pack")
@@ -51,7 +54,9 @@ def evaluation(case: Case) -> Iterator[ReportLine]:
 
 
 def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[ReportLine]:
-    """Check that the invitees are the first in the drawn order, apart from those skipped."""
+    """Yield a verifier fault unless the residents invited to evaluate a project are the first in the random draw's
+    `order`, apart from those skipped; unchecked if the order is unknown.
+    """
     if order is None:
         yield report_unchecked(entry.where, "not_prepared")
         return
@@ -62,7 +67,9 @@ def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[
 
 
 def _result(entry: Entry, asked: int | None) -> Iterator[ReportLine]:
-    """Check an evaluation result's respondent count, suppression of small samples, verdict and interval."""
+    """Yield verifier faults in a published project evaluation's number invited, suppression of small samples,
+    verdict and confidence interval.
+    """
     facts = entry.facts
     said = shape.number(facts, "asked")
     if asked is None:

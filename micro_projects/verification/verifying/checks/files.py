@@ -87,7 +87,9 @@ def _is_canonical(raw: bytes) -> bool:
 
 
 def complete(case: Case) -> Iterator[ReportLine]:
-    """Check that the proofs that the entries require are present, since anyone can rewrite the manifest."""
+    """Yield a verifier fault for each inclusion or key rotation proof that an evidence bundle's entries need but it
+    lacks, since anyone can rewrite the manifest.
+    """
     found = case.record.files
     if found is None:
         return
@@ -106,7 +108,9 @@ def complete(case: Case) -> Iterator[ReportLine]:
 
 
 def agreed(case: Case) -> Iterator[ReportLine]:
-    """Check that the manifest's log sizes, roots and scope agree with the logs. Reported under `files`."""
+    """Yield verifier faults if an evidence bundle's manifest states log sizes, roots or a scope that its logs
+    contradict.
+    """
     if case.manifest is None:
         return
     told: dict[str, Any] = case.manifest["logs"]

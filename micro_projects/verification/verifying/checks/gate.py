@@ -40,7 +40,9 @@ class _Known:
     """The objections blocking a release, each with its latest entry, by (notice, target)."""
 
     def miss(self, step: Entry) -> None:
-        """Update the state from an entry without facts, using only its kind and subject."""
+        """Update the verifier's record of letter box checks, notice extensions and objections from a log entry
+        whose facts are redacted, using only its kind and subject.
+        """
         if step.kind == "notice.letter_box":
             self.boxes.add(step.code)
         elif step.kind == "notice.extended":
@@ -50,9 +52,11 @@ class _Known:
             self.untold.setdefault(step.code, []).append(step)
 
     def end(self, steps: list[Place], tried: set[Place]) -> bool:
-        """Match an objection to one of the candidate ending entries `steps`; return whether that was possible.
+        """Assign an objection one of the redacted log entries (positions in `steps`) that could have closed it;
+        return whether that was possible.
 
-        This is an augmenting-path search: an entry already taken is freed if its objection can use another.
+        Each entry can close only one objection. This is an augmenting-path search: an entry already taken is freed
+        if its objection can use another.
         """
         for step in sorted(steps, key=self.ended.__contains__):
             if step not in tried:
@@ -63,7 +67,9 @@ class _Known:
         return False
 
     def hear(self, objection: str, notice: str, against: str, state: str, step: Entry) -> None:
-        """Record an objection's new state and whether it now blocks a release."""
+        """Record, for the verifier, an objection's new `state` from the log entry `step`, and whether it now blocks
+        its notice from taking effect.
+        """
         before = self.objections.get(objection)
         if before is not None:
             self.holding.get(before, {}).pop(objection, None)
@@ -73,17 +79,26 @@ class _Known:
 
 
 def gate(case: Case) -> Iterator[ReportLine]:
-    """Check each release against its due time, letter box check and objections, using the periods from `period`."""
+    """Yield the verifier's report lines on whether each notice released its hold on time, after any claimed letter
+    box check and with no objection open.
+
+    Needs `case.periods`, which the period check fills.
+    """
     known = _Known({str(one.facts.get("objection")): one for one in case.of("objection.") if one.facts})
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Track one notice or objection log entry and, if it releases a notice's hold, return the report lines
+        verifying that.
+        """
         return _look(case, entry, known)
 
     yield from check_each_entry(case, look, "notice.", "objection.", untold=known.miss)
 
 
 def _look(case: Case, entry: Entry, known: _Known) -> Iterator[ReportLine]:
-    """Update `known` from one notice or objection entry, and check it if it is a release."""
+    """Update the verifier's state `known` from one notice or objection log entry and, if it releases a notice's
+    hold, yield the report lines verifying that.
+    """
     facts = shape.mapping(entry.facts)
     code = shape.text(facts, "notice")
     if entry.kind.startswith("objection."):
@@ -100,7 +115,9 @@ def _look(case: Case, entry: Entry, known: _Known) -> Iterator[ReportLine]:
 
 
 def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[ReportLine]:
-    """Check one release of the notice `code` for its timing, letter box claim and open objections."""
+    """Yield the verifier's report lines for a log entry that released the hold of notice `code`: its timing, letter
+    box claim and open objections.
+    """
     subject, box = shape.text(entry.facts, "subject"), shape.flag(entry.facts, "letter_box")
     at, gate_at = shape.instant(entry.facts, "released_at"), shape.instant(entry.facts, "gate_at")
     if at < gate_at or entry.issued_at < gate_at:
@@ -124,9 +141,9 @@ def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[Re
 
 
 def _still_open(case: Case, known: _Known, holding: dict[str, Entry]) -> list[str]:
-    """Return up to `MOST_NAMED` objections that are certainly open.
+    """Return the codes of up to ten objections in `holding` that were certainly open when a notice took effect.
 
-    Those that an entry without facts could have ended are removed from `holding`.
+    Those that a redacted log entry could have closed are removed from `holding`.
     """
     still: list[str] = []
     over: list[str] = []
@@ -142,7 +159,9 @@ def _still_open(case: Case, known: _Known, holding: dict[str, Entry]) -> list[st
 
 
 def _ending(case: Case, last: Entry, untold: list[Entry]) -> list[Place]:
-    """Return the positions of the entries without facts that could have ended an objection after its entry `last`."""
+    """Return the positions of the redacted log entries in `untold` that could have closed an objection after its
+    last readable entry, `last`.
+    """
     facts = shape.mapping(last.facts)
     level = shape.number(facts, "level") if "level" in facts else LAST_LEVEL
     found = []

@@ -45,6 +45,9 @@ def ledger(case: Case) -> Iterator[ReportLine]:
             of_project[one.subject].append((one, case.place(book.where[number])))
 
     def final(entry: Entry) -> Iterator[ReportLine]:
+        """Return the verifier's report lines from comparing a project's published final account with its cycle's
+        ledger.
+        """
         books = [book for book in found.values() if entry.code.startswith(f"{book.cycle}-")]
         numbered = books[0].monthly | books[0].postings if books else {}
         return _final(entry, case.place(entry), of_project, unseen, numbered)
@@ -53,7 +56,9 @@ def ledger(case: Case) -> Iterator[ReportLine]:
 
 
 def _cycle(case: Case, book: Ledger) -> Iterator[ReportLine]:
-    """Replay a cycle's postings and check its monthly and annual statements, or report missing postings."""
+    """Replay a cycle's published ledger postings and yield the verifier's report lines on its monthly and annual
+    statements, or on missing postings.
+    """
     known = book.monthly | book.postings
     count = max(known, default=0)
     untold = [one for one in case.untold(*POSTING) if f"{one.code}-".startswith(f"{book.cycle}-")]
@@ -111,7 +116,11 @@ def _every_entry(case: Case) -> bool:
 
 
 def _untold_since(case: Case, book: Ledger, last: int, statement: Entry, untold: list[Entry]) -> bool:
-    """Return whether redacted postings may lie between posting `last` and a statement, which leaves no visible gap."""
+    """Return whether a redacted money entry in `untold` lies between ledger posting number `last` and a financial
+    statement, so that its totals cannot be verified.
+
+    Entries that a monthly statement repeats do not count.
+    """
     since, until = case.place(book.where[last]) if last in book.where else (0, -1), case.place(statement)
     return any(
         since < case.place(one) < until
@@ -160,7 +169,9 @@ def _monthly(case: Case, book: Ledger, unseen: Unseen) -> Iterator[ReportLine]:
 
 
 def _all_told(case: Case, book: Ledger, one: Posting, unseen: Unseen) -> bool:
-    """Return whether every entry that could hold a posting is available with facts, so that its absence is certain."""
+    """Return whether a posting listed only in a monthly statement was certainly never published on its own: the log
+    is complete and no redacted entry could hold it.
+    """
     untold = unseen.before(one.subject, case.place(book.months[-1][0]))
     return case.logs[book.months[0][0].log].whole and one.act not in untold
 
@@ -241,7 +252,12 @@ def _final(
     unseen: Unseen,
     numbered: dict[int, Posting],
 ) -> Iterator[ReportLine]:
-    """Check a project's final account (E4) against its postings and totals. `numbered` has its cycle's postings."""
+    """Yield the verifier's report lines from comparing a project's final account notice (E4) with its ledger
+    postings and their totals.
+
+    `place` is the notice's log position, `unseen` indexes redacted money entries and `numbered` has its cycle's
+    postings.
+    """
     facts = entry.facts
     assert facts is not None
     if "postings" not in facts:

@@ -20,6 +20,9 @@ def lot(case: Case) -> Iterator[ReportLine]:
     drawn: dict[str, Entry] = {}
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Verify one log entry that prepares or completes a public random draw, yielding report lines and tracking
+        unfinished draws.
+        """
         code = shape.text(entry.facts, "lot")
         if entry.kind == "lot.prepared":
             yield from _prepared(entry)
@@ -38,7 +41,9 @@ def lot(case: Case) -> Iterator[ReportLine]:
 
 
 def _prepared(entry: Entry) -> Iterator[ReportLine]:
-    """Check that a `lot.prepared` entry's population hash matches its codes."""
+    """Yield a verifier fault unless the population hash in a random draw's announcement matches its listed entrant
+    codes.
+    """
     codes = _codes(entry, "codes")
     try:
         right = hash_of(codes).hex()
@@ -79,7 +84,9 @@ def _once(entry: Entry, before: Entry | None) -> Iterator[ReportLine]:
 
 
 def _bound(case: Case, entry: Entry, prepared: Entry, disclosed: Draw) -> Iterator[ReportLine]:
-    """Check that a draw used the log root just after its population was published, and a number that came later."""
+    """Yield verifier faults unless a random draw used the log root from just after its entrants were published, and
+    a public number that became known later.
+    """
     tree = case.logs[prepared.log].tree
     if tree is None:
         yield report_unchecked(entry.where, "no_leaves")

@@ -19,7 +19,12 @@ _MALFORMED = (ArithmeticError, AttributeError, LookupError, RecursionError, Type
 
 
 def page(case: Case) -> Iterator[ReportLine]:
-    """Check the readable page. An older bundle's page cannot be regenerated and is reported as unauthenticated."""
+    """Regenerate an evidence bundle's `index.html` from its signed entries and yield report lines on any
+    difference.
+
+    An older bundle's page cannot be regenerated, so only its figures are compared and it is reported as
+    unauthenticated.
+    """
     found = case.record.files
     if found is None or PAGE not in found.sizes or PAGE in case.doubted:
         return

@@ -77,7 +77,11 @@ class _Rows(HTMLParser):
 
 
 def compare_figures(case: Case, page: bytes) -> Iterator[ReportLine]:
-    """Compare every row with the entries it links to, and report entries that the page leaves out."""
+    """Yield report lines from comparing each row of an older evidence bundle's HTML page with the log entries it
+    links to.
+
+    Entries that the page leaves out are faults, and the page is always reported as unauthenticated.
+    """
     try:
         read = _Rows()
         read.feed(page.decode("utf-8"))
@@ -98,7 +102,9 @@ def compare_figures(case: Case, page: bytes) -> Iterator[ReportLine]:
 
 
 def _row(row: _Row, told: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) -> Iterator[ReportLine]:
-    """Check that a page row's figures and summary occur in the entries it links to."""
+    """Yield verifier faults if a row of an evidence bundle's HTML page has figures or a summary that are not in the
+    log entries it links to.
+    """
     for log, index in row.about:
         if (log, index) not in told:
             yield fault(PAGE, "page_absent", log=log, index=index)
@@ -139,7 +145,9 @@ def _close(text: str) -> str:
 
 
 def _sayable(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
-    """Return every token, including formatted numbers and dates, that the page may show for an entry."""
+    """Return every word and number, including formatted amounts and dates, that an evidence bundle's page may
+    legitimately show for a log entry.
+    """
     facts = whole_facts(parts)
     written = [entry.subject, str(entry.index), entry.issued_at.isoformat(), *parts]
     written += [body.decode() for name, body in parts.items() if name != "facts"]

@@ -59,6 +59,9 @@ def payment(case: Case) -> Iterator[ReportLine]:
     unseen = Unseen(case)
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Record the project costs on a frozen ballot, or verify one of a project's money log entries, yielding
+        report lines.
+        """
         assert entry.facts is not None
         if entry.kind == "round.frozen":
             for line in shape.get_list(entry.facts, "projects"):
@@ -70,6 +73,9 @@ def payment(case: Case) -> Iterator[ReportLine]:
             yield from returned(entry, money.sources[entry.code], unseen=acts)
 
     def untold(entry: Entry) -> None:
+        """Allow for a redacted log entry in the payment check: a reversal may have freed an invoice, and a new
+        ballot may have changed project costs.
+        """
         if entry.kind == "money.reverse":
             money.freed.append({key for key, paid in money.invoices.items() if paid.subject == entry.subject})
         if entry.kind == "round.frozen":  # it may have changed the cost of proposals that are not yet funded
@@ -82,7 +88,11 @@ def payment(case: Case) -> Iterator[ReportLine]:
 
 
 def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[ReportLine]:
-    """Apply one of a project's money entries to `money` and run the checks for its kind."""
+    """Apply one of a project's money log entries to the running totals in `money` and yield the verifier's report
+    lines for it.
+
+    `unseen` holds the posting types of earlier redacted entries, which can make an apparent overspend uncheckable.
+    """
     code = entry.code
     assert entry.facts is not None
     for line in shape.get_list(entry.facts, "postings"):
@@ -187,7 +197,10 @@ def _hands(entry: Entry) -> Iterator[ReportLine]:
 
 
 def _tokens(hands: dict[str, Any], names: tuple[str, ...]) -> list[str]:
-    """Return the pseudonymous tokens under `names`. Raises `Malformed` unless each is 16 hex digits."""
+    """Return the pseudonymous tokens of the people who handled a payment, for the roles in `names`.
+
+    Raises `Malformed` unless each is 16 hex digits.
+    """
     tokens = [shape.text(hands, hand) for hand in names]
     for hand, token in zip(names, tokens, strict=True):
         if not TOKEN.fullmatch(token):  # a name or id would identify the person

@@ -37,6 +37,9 @@ def period(case: Case) -> Iterator[ReportLine]:
     longer: set[str] = set()
 
     def version(entry: Entry) -> Iterator[ReportLine]:
+        """Register the working-day calendar published in a log entry, yielding a fault if its version was already
+        published with other content.
+        """
         try:
             made = calendar_of(shape.mapping(entry.facts))
         except NoZone as zone:
@@ -46,6 +49,7 @@ def period(case: Case) -> Iterator[ReportLine]:
             yield fault(entry.where, "calendar_twice", version=made.version[:40])
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Verify the period stated in one log entry that posts or extends a notice, yielding report lines."""
         if entry.kind == "notice.extended":
             yield from _extended(case, entry, calendars, entry.subject in longer)
             longer.discard(entry.subject)
@@ -53,6 +57,7 @@ def period(case: Case) -> Iterator[ReportLine]:
             yield from _posted(case, entry, calendars)
 
     def untold(entry: Entry) -> None:
+        """Note that a notice has an extension whose facts are redacted, so that its current end is unknown."""
         if entry.kind == "notice.extended":
             longer.add(entry.subject)
 
@@ -84,7 +89,10 @@ def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterato
 
 
 def _extended(case: Case, entry: Entry, calendars: dict[str, Calendar], longer: bool) -> Iterator[ReportLine]:
-    """Recompute and check one notice extension. `longer` means that the previous extension has no facts."""
+    """Recompute a published notice extension, add it to `case.periods` and yield the verifier's report lines.
+
+    `longer` means that the previous extension is redacted.
+    """
     facts = entry.facts
     periods = case.periods.get(shape.text(facts, "notice"))
     version = shape.text(facts, "calendar")

@@ -20,6 +20,9 @@ def quotation(case: Case) -> Iterator[ReportLine]:
     offered: dict[str, set[tuple[str, int]]] = {}
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Record or verify one procurement log entry (invitation to quote, opening of quotations or award),
+        yielding report lines.
+        """
         facts = entry.facts
         if entry.kind == "project.invite":
             opens[entry.code] = shape.instant(facts, "opens_at")
@@ -43,6 +46,7 @@ def quotation(case: Case) -> Iterator[ReportLine]:
         yield Checked(1)
 
     def untold(entry: Entry) -> None:
+        """Forget a project's opening time or quotations when a later log entry replacing them is redacted."""
         if entry.kind == "project.invite":
             opens.pop(entry.code, None)
         elif entry.kind == "project.opened":
@@ -52,7 +56,9 @@ def quotation(case: Case) -> Iterator[ReportLine]:
 
 
 def _receipt(entry: Entry, n: int, one: dict[str, Any]) -> Iterator[ReportLine]:
-    """Check that the `n`th quotation's receipt matches its published content."""
+    """Yield a verifier fault unless the receipt hash of the `n`th opened quotation matches its published
+    contractor, price, days and text.
+    """
     words = ""
     if one.get("text"):
         part = shape.text(shape.mapping(one, "text"), "part")

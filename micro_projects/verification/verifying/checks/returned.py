@@ -38,9 +38,10 @@ class Sources:
 def returned(
     entry: Entry, sources: Sources, *, unseen: AbstractSet[str] = frozenset()
 ) -> Iterator[ReportLine]:
-    """Check one money entry's refund shares or penalty, and update the project's `sources`.
+    """Yield the verifier's report lines on a money log entry's refunds to contributors or late penalty, and update
+    the project's funding `sources`.
 
-    Call it in log order. `unseen` holds the posting types of earlier entries without facts.
+    Call it in log order. `unseen` holds the posting types of earlier redacted entries.
     """
     facts = entry.facts
     assert facts is not None

@@ -33,6 +33,9 @@ def seats(case: Case) -> Iterator[ReportLine]:
     projects: dict[str, Known] = {}
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """Record or verify one log entry about drawing a project's resident supervisors (candidates, order or
+        seats), yielding report lines.
+        """
         if entry.kind == "supervision.population" and "households" not in shape.mapping(entry.facts):
             yield report_unchecked(entry.where, "older_rules")
         elif entry.kind == "supervision.population":
@@ -48,6 +51,9 @@ def seats(case: Case) -> Iterator[ReportLine]:
             yield from _seated(entry, projects.get(entry.code))
 
     def untold(entry: Entry) -> None:
+        """Note that a log entry about a project's resident supervisors is redacted, so that later mismatches may
+        count as unchecked.
+        """
         projects.setdefault(entry.code, Known()).untold.add(entry.kind)
 
     yield from check_each_entry(

@@ -18,7 +18,9 @@ MOST_KEY_LINES = 32
 
 
 def read_heads(case: Case) -> Iterator[ReportLine]:
-    """Parse each log's checkpoint into `log.head` without verifying it. Reported under `signature`."""
+    """Parse each log's checkpoint into `log.head` without verifying signatures, yielding a fault for any that is
+    missing, malformed or of another log.
+    """
     for name in case.record.unsigned:
         if name in case.logs:
             case.logs[name].head = Head("", 0, merkle.EMPTY_ROOT)  # its successor lists its entries

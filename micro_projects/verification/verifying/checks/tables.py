@@ -95,7 +95,9 @@ def _lacking(data: Dataset | None, there: AbstractSet[str]) -> list[str]:
 
 
 def _as_earlier(data: Dataset) -> tuple[Dataset, ...]:
-    """Return variants of the dataset that read the log as each earlier release did."""
+    """Return copies of an open data dataset with each compatibility flag set, to reproduce the files that earlier
+    releases of the application generated.
+    """
     return (
         replace(data, first_box=True),
         replace(data, as_frozen=True),
@@ -167,17 +169,26 @@ def _titles(given: Mapping[str, bytes]) -> dict[str, str]:
 
 
 def _called(told: Disclosure, title: str) -> Disclosure:
-    """Return the entry with `title` attached if its signed summary contains it. Some titles appear nowhere else."""
+    """Return the log entry with its proposal's `title` attached if its signed summary contains that title,
+    otherwise unchanged.
+    """
     return replace(told, named={"title": title}) if title and title in told.text else told
 
 
 def _where(of: str, given: Mapping[str, bytes]) -> Where:
-    """Build the dataset's `Where`. Area names and the base URL are not in the log, so they come from the files."""
+    """Return the community, year, office and base URL needed to regenerate the open data of the evidence bundle for
+    `of`.
+
+    Area names and the base URL are not in the log, so they are read from the bundle's data files in `given`.
+    """
     every = b"\n".join(
         given[name] for name in sorted(given) if name.endswith((".json", ".atom", ".ics"))
     ).decode()
 
     def said(pattern: str) -> str:
+        """Return the JSON-unescaped first group of `pattern` in the bundle's data files, or an empty string if it
+        does not match.
+        """
         found = re.search(pattern, every)
         return json.loads(f'"{found[1]}"') if found else ""
 

@@ -35,6 +35,7 @@ def tally(case: Case) -> Iterator[ReportLine]:
     rounds: dict[str, _Round] = {}
 
     def look(entry: Entry) -> Iterator[ReportLine]:
+        """File one log entry under its voting round for the later recount, and return any faults in it."""
         return _collect(entry, rounds)
 
     yield from check_each_entry(case, look, "round.", "notice.D3", "lot.drawn")
@@ -108,7 +109,9 @@ def _recount(code: str, found: _Round) -> Iterator[ReportLine]:
 
 
 def _ties(found: _Round) -> dict[str, int] | None:
-    """Return tie-break ranks by project; None if there was no tie, and empty if its draw is missing."""
+    """Return a voting round's tie-break ranks by project code; None if there was no tie, and empty if its random
+    draw is missing.
+    """
     if found.tie is None:
         return None
     order = found.lots.get("\n".join(sorted(found.tie)), [])

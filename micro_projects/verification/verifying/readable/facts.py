@@ -35,7 +35,7 @@ def format_instant(instant: datetime, *, is_deadline: bool = False) -> str:
 
 
 def render_table(headings: Sequence[str], rows: Sequence[Sequence[str]], caption: str = "") -> str:
-    """Return a table. Headings and caption are text; cells are HTML."""
+    """Return an HTML table. Headings and caption are escaped here; cells must already be HTML."""
     head = "".join(f'<th scope="col">{escape(heading)}</th>' for heading in headings)
     body = "".join(f"<tr>{''.join(f'<td>{cell}</td>' for cell in row)}</tr>\n" for row in rows)
     title = f"<caption>{escape(caption)}</caption>" if caption else ""
@@ -96,7 +96,10 @@ class FactRenderer:
         return render_table([inner._find_label(name) for name in columns], cells, self._find_label(key))
 
     def _look_up(self, table: str, key: str) -> str | None:
-        """Prefer the entry for the key at this position to the general one."""
+        """Return the vocabulary's `label`, `order` or `format` (`table`) for a fact key, or None.
+
+        One specific to the parent key or entry kind wins.
+        """
         position = self.parent or self.kind
         return self.vocabulary.get(f"{table}:{position}:{key}") or self.vocabulary.get(f"{table}:{key}")
 

@@ -61,13 +61,19 @@ class _Disclosure:
 
 
 def read_revision(page: bytes) -> int | None:
-    """Return the vocabulary revision that a page names; None for a page from before pages could be regenerated."""
+    """Return the vocabulary revision stated in an evidence bundle's `index.html`; None for an older page that
+    states none.
+    """
     found = _REVISION.search(page, 0, 1024)
     return int(found[1]) if found else None
 
 
 def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
-    """Return the page for `scope`, which is a project's code or ``PLACE/YEAR``."""
+    """Render an evidence bundle's `index.html` from its signed log entries, with the wording of vocabulary
+    `revision`.
+
+    `scope` is a project's code or ``PLACE/YEAR``.
+    """
     vocabulary = load_vocabulary(revision)
     project = "" if "/" in scope else scope
     every = [_read_form(log.code, form) for log in logs for form in log.forms]
@@ -93,7 +99,10 @@ def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
 
 
 def _read_form(log: str, form: Mapping[str, Any]) -> _Disclosure:
-    """Take only what the entry's hash covers, in an order that does not depend on the file."""
+    """Parse a log entry's JSON form for display on an evidence bundle's page.
+
+    Only what the entry's hash covers is used, in an order that does not depend on the file.
+    """
     entry = json.loads(form["entry"])
     names = sorted(line["name"] for line in json.loads(form["manifest"])["parts"])
     parts = {name: form["parts"][name] for name in names if form["parts"].get(name) is not None}
@@ -140,7 +149,7 @@ def _name_kind(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
 
 
 def _name_part(name: str, vocabulary: Mapping[str, str]) -> str:
-    """Return the display name of an entry's part, or `name` itself if it has none."""
+    """Return the display name of a log entry's content part, such as `photo-2`, or `name` itself if it has none."""
     stem, _, number = name.partition("-")
     label = vocabulary.get(f"part:{stem}")
     return f"{label}{number}" if label else name
@@ -222,7 +231,11 @@ def _render_list(listed: Sequence[_Disclosure]) -> str:
 
 
 def _format_fingerprint(key: bytes) -> str:
-    """Match the printed sheets. `tlog.note` is not imported, because it needs the cryptography package."""
+    """Return a public key's fingerprint as printed on notices: the first 16 bytes of its SHA-256, in groups of
+    eight hex digits.
+
+    `tlog.note` is not imported for this, because it needs the cryptography package.
+    """
     return sha256(key).digest()[:16].hex(" ", 4)
 
 

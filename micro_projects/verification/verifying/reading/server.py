@@ -173,7 +173,7 @@ class Server:
         return self._site.get(f"/log/{log}/{path}", tiles.WIDTH * 32)
 
     def count(self, log: str, size: int) -> int:
-        """Return `size`, since a server has every entry."""
+        """Return how many of the log's entries can be read from the server: all `size` of them."""
         return size
 
     def disclosures(self, log: str, size: int) -> Iterator[Told]:
