@@ -61,7 +61,7 @@ def test_it_is_sent_once_and_named_where_portals_look(client: Client) -> None:
     assert heads[:5] == [
         "社区编号 community",
         "社区 community_name",
-        "年度 cycle",
+        "周期 cycle",
         "项目编号 project",
         "第几号请款 number",
     ]
