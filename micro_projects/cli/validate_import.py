@@ -54,6 +54,7 @@ class Answer:
     faults: list[dict[str, Any]] = field(default_factory=list)
 
     def as_json(self) -> str:
+        """Return the parsed import file's rows, notes and errors as indented JSON."""
         return json.dumps(
             {"rows": self.rows, "notes": self.notes, "faults": self.faults}, ensure_ascii=False, indent=1
         )

@@ -86,6 +86,7 @@ class Served(KeptClock):
     """The demo's clock while it is served. Advancing it does not register as an outage."""
 
     def __init__(self, file: Path, app: Flask) -> None:
+        """Create the clock of the running demo `app`; its offset from the system time is stored in `file`."""
         super().__init__(file)
         self.app = app
 

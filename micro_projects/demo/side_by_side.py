@@ -16,6 +16,11 @@ class _Part(Stage):
     """The `Stage` of one script, which yields to the others whenever it advances time."""
 
     def __init__(self, around: Stage, cast: Cast, company: _Company) -> None:
+        """Create the context for the demo script of community `cast`, sharing the application and clock of
+        `around`.
+
+        `company` decides which script's thread runs next.
+        """
         super().__init__(around.app, around.clock, around.connect, around.password, around.say, cast)
         self.company = company
         self.wakes = around.clock.at
@@ -33,6 +38,7 @@ class _Company:
     """Coordinates script threads so that only one runs at a time, as they share the clock and database."""
 
     def __init__(self) -> None:
+        """Create a coordinator that lets only one demo script thread run at a time."""
         self.parts: list[_Part] = []
         self.failed: list[BaseException] = []
         self._turn = threading.Condition()

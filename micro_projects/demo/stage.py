@@ -34,6 +34,10 @@ class Stage:
         say: Say,
         cast: Cast = LIANHUA,
     ) -> None:
+        """Create the context that demo scripts run in, for the demo community `cast`.
+
+        `connect` creates an HTTP client, `password` signs in the simulated users and `say` receives progress lines.
+        """
         self.app = app
         self.clock = clock
         self.connect = connect

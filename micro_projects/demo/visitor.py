@@ -40,6 +40,7 @@ class Page:
     """An HTTP response with its parsed forms, heading and links."""
 
     def __init__(self, url: str, status: int, html: str, file: bytes = b"") -> None:
+        """Hold an HTTP response for a simulated demo user to read; `file` is the body if it is not HTML."""
         self.file = file
         """The body of a non-HTML response."""
         self.url = url
@@ -104,6 +105,7 @@ class Visitor:
     """A simulated user with an HTTP client, signed in or anonymous."""
 
     def __init__(self, client: httpx.Client, name: str = "") -> None:
+        """Create a simulated demo user who browses with `client`; `name` is their login, empty if anonymous."""
         self.client = client
         self.name = name
 
@@ -176,6 +178,7 @@ class _Reader(HTMLParser):
     """HTML parser that collects forms with their default values, links, the heading and the main text."""
 
     def __init__(self, url: str) -> None:
+        """Create an HTML parser that collects the forms, links, heading and main text of the page at `url`."""
         super().__init__()
         self.url = url
         self.forms: list[Form] = []

@@ -46,6 +46,7 @@ class Year:
     """The script of one annual cycle in the demo community."""
 
     def __init__(self, stage: Stage, year: int) -> None:
+        """Prepare the demo script for the annual cycle `year`; `stage` supplies the community, clock and users."""
         self.stage = stage
         self.year = year
         self.place = stage.cast.code

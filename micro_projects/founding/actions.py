@@ -178,6 +178,7 @@ class _People:
     """Resolves a plan's people to person ids, reusing existing records and creating the rest on first use."""
 
     def __init__(self, by: Actor, plan: Plan, now: datetime) -> None:
+        """Match the people in a district setup plan to existing records; `by` later creates the missing ones."""
         self.by, self.now = by, now
         every = list(plan.humans())
         self._ids = {

@@ -142,6 +142,11 @@ class _Reader:
     """Accumulates staff roles, council members and faults from the rows that list people."""
 
     def __init__(self, tree: Tree, top: Key, today: date, term: str, *, founding: bool) -> None:
+        """Start collecting staff roles and council members from a district setup workbook.
+
+        `tree` holds the areas, `top` is the district's key and `term` the default term of office as typed.
+        `founding` means that the district does not exist yet.
+        """
         self.tree, self.top, self.today, self.founding = tree, top, today, founding
         self.offices: list[Office] = []
         self.members: list[Member] = []

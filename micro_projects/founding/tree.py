@@ -57,6 +57,7 @@ class Tree:
     """The existing areas together with those that a file adds."""
 
     def __init__(self, known: Mapping[Key, str]) -> None:
+        """Start the area hierarchy for a setup import; `known` maps each existing area's path of names to its code."""
         self.codes = dict(known)
         self.new: list[NewPlace] = []
         self.faults: list[Remark] = []

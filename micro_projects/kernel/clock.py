@@ -30,6 +30,7 @@ class SystemClock:
     """The system clock, shifted by `offset`."""
 
     def __init__(self, offset: timedelta = timedelta()) -> None:
+        """Create a clock that returns the system time shifted by `offset`."""
         self.offset = offset
 
     def now(self) -> datetime:
@@ -41,6 +42,7 @@ class ManualClock:
     """A clock that changes only when advanced, for tests, the demo and the tour."""
 
     def __init__(self, at: datetime) -> None:
+        """Create a clock that stays at `at` until it is advanced, for tests and the demo."""
         self.at = _utc(at)
 
     def now(self) -> datetime:
@@ -65,6 +67,7 @@ class KeptClock:
     """
 
     def __init__(self, file: Path) -> None:
+        """Create a clock that shifts the system time by an offset stored in `file`, shared by all demo processes."""
         self.file = file
         self._read: tuple[tuple[int, int], timedelta] = ((0, 0), timedelta())
 

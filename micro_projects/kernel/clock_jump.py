@@ -58,6 +58,10 @@ class Steady:
     """Clock jump detector; its last reading is in a file shared by all processes of an installation."""
 
     def __init__(self, file: Path, synchronised: Callable[[], bool] = is_synchronised) -> None:
+        """Create a detector of system clock jumps that keeps its last reading in `file`.
+
+        `synchronised` returns whether the clock is NTP-synchronised, in which case jumps are ignored.
+        """
         self._file, self._synchronised = file, synchronised
 
     def leapt(self, now: datetime) -> timedelta | None:

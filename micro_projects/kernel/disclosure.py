@@ -26,6 +26,7 @@ class Kinds:
     """The registry of disclosure kinds, filled at startup by `registry.connect`."""
 
     def __init__(self) -> None:
+        """Create an empty registry of the public log's entry kinds."""
         self._kinds: dict[str, DisclosureKind] = {}
 
     def register(self, kind: DisclosureKind) -> None:
@@ -60,6 +61,7 @@ class Codes:
     """
 
     def __init__(self) -> None:
+        """Create an empty registry of display labels for the codes in public log entries."""
         self._words: dict[str, dict[str, str]] = {}
 
     def register(self, key: str, table: Mapping[str, str]) -> None:

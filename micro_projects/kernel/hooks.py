@@ -32,6 +32,7 @@ class Declaration(Generic[P, R]):
     """Base class of hooks and events: a name and the registered functions."""
 
     def __init__(self, signature: Callable[P, R]) -> None:
+        """Declare a hook or event that takes its name and docstring from the function `signature`."""
         self.name = signature.__name__
         self.__doc__ = signature.__doc__
         self.functions: dict[str, tuple[Callable[P, R], ...]] = {}

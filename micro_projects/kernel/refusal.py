@@ -37,6 +37,7 @@ class Refused(Exception):  # noqa: N818 - a refusal is an answer, not an error
     """
 
     def __init__(self, refusal: Refusal, **facts: Any) -> None:
+        """Create the exception for the violated business rule `refusal`; `facts` fill its message's placeholders."""
         super().__init__(refusal.code)
         self.refusal = refusal
         self.facts = facts

@@ -47,6 +47,12 @@ class Machine:
     def __init__(
         self, kind: str, steps: Iterable[Step], finals: Iterable[str], past: Iterable[Step] = ()
     ) -> None:
+        """Build the state machine for subjects of `kind` from the transitions `steps`; the first gives the initial
+        state.
+
+        `finals` are the terminal states; `past` are former transitions, valid only in history. Raises `ValueError`
+        if a transition is ambiguous or a state is stuck or unreachable.
+        """
         self.kind = kind
         self.steps = tuple(steps)
         self.past = tuple(past)

@@ -188,6 +188,7 @@ class _Seen:
     """An order-independent table checksum: the row count and the sum of the row hashes."""
 
     def __init__(self, name: str) -> None:
+        """Start an order-independent checksum of the rows of the database table `name`."""
         self.name, self.count, self.sum = name, 0, 0
 
     def add(self, row: list[Any]) -> None:

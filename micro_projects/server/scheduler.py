@@ -79,6 +79,7 @@ class Beat:
     """A callable that runs `work` unless the system clock has jumped, which it logs once."""
 
     def __init__(self, app: Flask, work: Callable[[], None]) -> None:
+        """Wrap the scheduler's `work` in a callable that skips it when the system clock has jumped."""
         self.app, self.work, self.stopped = app, work, False
 
     def __call__(self) -> None:

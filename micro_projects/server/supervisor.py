@@ -140,6 +140,7 @@ class _Web(BaseApplication):  # type: ignore[misc]  # the library has no types
     """Gunicorn, embedded to serve the already loaded application."""
 
     def __init__(self, app: Flask, options: dict[str, Any]) -> None:
+        """Create an embedded Gunicorn server for `app`, configured only by `options`."""
         self.app, self.given = app, options
         super().__init__()
 

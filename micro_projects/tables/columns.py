@@ -54,6 +54,9 @@ class CellError(Exception):
     """A cell is invalid for its column; `why` is a Chinese message with %(column)s and %(typed)s placeholders."""
 
     def __init__(self, why: str, typed: object = "", **facts: object) -> None:
+        """Record an invalid cell of an imported table: `why` is the message; the cell text `typed` and `facts` fill
+        it.
+        """
         super().__init__(why)
         self.why = why
         self.facts = {"typed": str(typed)[:40], **facts}

@@ -55,6 +55,7 @@ class _Tables(HTMLParser):
     """Parser that collects table rows; the other cells covered by a merged cell are left empty."""
 
     def __init__(self) -> None:
+        """Create an HTML parser that collects the rows of every table in an imported file."""
         super().__init__(convert_charrefs=True)
         self.tables: list[_Table] = []
         self._open: list[_Table] = []

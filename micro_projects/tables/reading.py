@@ -116,6 +116,10 @@ class _Reader:
     """Single-pass row parser that accumulates rows, faults and skipped lines."""
 
     def __init__(self, at: Headings, table: Table, told: Mapping[str, str]) -> None:
+        """Prepare to parse a sheet's rows as `table`, below the headings located in `at`.
+
+        `told` maps headings to the column keys that the user chose; an empty key means that the column is ignored.
+        """
         self.at, self.table = at, table
         self.columns = [
             (column, place, ColumnFormat(headings.with_unit(at, place), at.sheet.typed))

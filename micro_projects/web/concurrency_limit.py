@@ -60,6 +60,9 @@ class Seated:
     """
 
     def __init__(self, pieces: Generator[bytes, None, None]) -> None:
+        """Wrap the chunks `pieces` as a streamed response body that can hold a concurrency slot; none is acquired
+        yet.
+        """
         self._pieces, self._seated = pieces, False
         self._own = Context()  # isolates the generator's context variables from whoever iterates or closes it
 

@@ -31,6 +31,7 @@ def within_reach(number: int | None) -> int | None:
 
 class _Number(IntegerConverter):
     def __init__(self, map: Map, *args: Any, **kwargs: Any) -> None:
+        """Create a URL integer converter whose default maximum is the largest value that the database can store."""
         super().__init__(map, *args, **{"max": LARGEST, **kwargs})
 
 

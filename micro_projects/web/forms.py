@@ -257,6 +257,7 @@ class FileOrRows:
     """
 
     def __init__(self, message: Any) -> None:
+        """Create a validator that fails with `message` unless a file or pasted rows were supplied."""
         self.message = message
 
     def __call__(self, form: Any, field: Any) -> None:

@@ -128,6 +128,7 @@ class Reads:
     """Validator that parses a field with a table cell type, replacing its data or reporting the cell error."""
 
     def __init__(self, kind: Kind) -> None:
+        """Create a validator that parses a form field like an imported table cell of type `kind`."""
         self.kind = kind
 
     def __call__(self, form: Any, field: Any) -> None:

@@ -101,6 +101,10 @@ class Unseen(Exception):  # noqa: N818 - an answer, not an error
     """The action was rolled back because the user has not yet confirmed its disclosures; shows the preview page."""
 
     def __init__(self, would: tuple[WouldPublish, ...], digest: str, changed: bool) -> None:
+        """Signal that an action needs a preview: `would` is what it would publish and `digest` the hash of that.
+
+        `changed` means that the user already confirmed a preview that no longer matches.
+        """
         super().__init__(digest)
         self.would, self.digest, self.changed = would, digest, changed
 

@@ -17,6 +17,7 @@ class _Outlet(io.RawIOBase):
     """A non-seekable write buffer that is drained as the archive is streamed."""
 
     def __init__(self) -> None:
+        """Create an empty write buffer that is drained as a ZIP archive is streamed."""
         self._pending: list[bytes] = []
 
     def writable(self) -> bool:
@@ -56,6 +57,7 @@ class Growing:
     """A compressed ZIP that is written and streamed incrementally, so that no file has to fit in memory."""
 
     def __init__(self) -> None:
+        """Start an empty ZIP archive whose bytes are streamed as files are added."""
         self._outlet = _Outlet()
         self._archive = zipfile.ZipFile(self._outlet, "w", allowZip64=True)
 

@@ -31,6 +31,7 @@ class NotTaken(Exception):  # noqa: N818 - reads as what happened
     """The provider did not accept a message; `for_good` means that retrying will not help."""
 
     def __init__(self, why: str, *, for_good: bool = False) -> None:
+        """Record why a provider did not accept a message; `for_good` means that retrying will not help."""
         super().__init__(why[:200])
         self.for_good = for_good
 

@@ -41,6 +41,7 @@ class UploadField(FileField):  # type: ignore[misc]
     hint = _l("照片（JPEG、PNG、WebP）或 PDF 文件，不超过 12 MB。")
 
     def __init__(self, label: Any = None, validators: Any = None, **kwargs: Any) -> None:
+        """Create a form field for uploading a photo or document, with a default hint and accepted file types."""
         kwargs.setdefault("description", self.hint)
         kwargs["render_kw"] = {"accept": self.accepts, **kwargs.get("render_kw", {})}
         super().__init__(label, validators, **kwargs)
@@ -101,6 +102,7 @@ class AltField(StringField):  # type: ignore[misc]
     """A photo's alt text; required when the field named `of` has a file."""
 
     def __init__(self, label: Any = None, *, of: str, **kwargs: Any) -> None:
+        """Create a photo's alt text field; `of` names the upload field in the same form that it describes."""
         kwargs.setdefault("description", _l("用一句话写出照片拍的是什么，供读屏软件使用。"))
         super().__init__(
             label or _l("照片说明"), [at_most(rules.ALT_CHARACTERS), reject_personal_numbers], **kwargs

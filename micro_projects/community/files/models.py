@@ -57,6 +57,7 @@ class File(Base):
 
     @property
     def is_photo(self) -> bool:
+        """Return whether the stored file is a photo rather than a document."""
         return self.media == PHOTO
 
     @property

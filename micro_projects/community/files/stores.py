@@ -81,6 +81,7 @@ class Folder:
     """Local storage with one directory per file, written atomically."""
 
     def __init__(self, root: Path) -> None:
+        """Create a store that keeps uploaded files in the local directory `root`."""
         self.root = root
 
     def place(self, token: str) -> Path:
@@ -166,6 +167,7 @@ class Bucket:
     """S3 storage under a key prefix. A partial file left by a crash has no row and is swept as an orphan."""
 
     def __init__(self, url: str, settings: Settings) -> None:
+        """Create a store for uploaded files in the S3 bucket and key prefix named by `url`."""
         self.url, self._settings = url, settings
         parts = urlsplit(url)
         self.name = parts.netloc

@@ -20,6 +20,7 @@ class Later:
     """An SQL placeholder for the time of the scheduler's pass plus an offset."""
 
     def __init__(self, by: timedelta = timedelta()) -> None:
+        """Create an SQL placeholder for the time of the scheduler's pass plus the offset `by`."""
         self.by = by
 
     def __add__(self, more: timedelta) -> Self:

@@ -18,6 +18,7 @@ class Vault:
     """Encrypts, decrypts and blind-indexes personal data with keys derived from the master key."""
 
     def __init__(self, master: bytes) -> None:
+        """Derive from the `master` key the keys that wrap personal data keys and compute blind indexes."""
         self._wrap = AESGCM(hashlib.sha256(b"wrap" + master).digest())
         self._index = hashlib.sha256(b"index" + master).digest()
 

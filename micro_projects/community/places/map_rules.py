@@ -218,6 +218,7 @@ class _Reading:
     """Accumulates and validates the features of one file."""
 
     def __init__(self, codes: Set[str]) -> None:
+        """Start collecting a GeoJSON community map's features; `codes` are the grid codes it may refer to."""
         self.codes = codes
         self.left = COORDINATES
         self.grids: dict[str, Grid] = {}

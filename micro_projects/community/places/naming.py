@@ -70,6 +70,9 @@ class Names:
     """An index of area codes and names, for repeated lookups."""
 
     def __init__(self, known: Mapping[Key, str]) -> None:
+        """Index administrative areas for lookup by name or code; `known` maps each area's path of names to its
+        code.
+        """
         self._ways: tuple[dict[str, list[Key]], ...] = tuple(defaultdict(list) for _ in range(4))
         codes, own, joined, short = self._ways
         for key, code in known.items():

@@ -152,6 +152,7 @@ class Calls:
     """A registry of hooks and event listeners, keyed by name and subject kind."""
 
     def __init__(self) -> None:
+        """Create an empty registry of string-named hooks and event listeners."""
         self._answers: dict[tuple[str, str], Callable[..., Any]] = {}
         self._listeners: dict[tuple[str, str], list[Callable[..., Any]]] = {}
 

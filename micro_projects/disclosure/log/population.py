@@ -17,6 +17,7 @@ class Population(dict[str, int]):
     """Member ids keyed and sorted by draw code, with the population's hash and packed form."""
 
     def __init__(self, codes: Mapping[str, int]) -> None:
+        """Sort a random draw's entrants by code and compute their hash; `codes` maps draw codes to member ids."""
         super().__init__(sorted(codes.items()))
         self.hash = population_hash(self) if self else b""
         self.packed = "".join(f"{code} {member}\n" for code, member in self.items())

@@ -28,6 +28,7 @@ class Run:
     """An in-memory buffer of new entries, parts and Merkle nodes for a locked log."""
 
     def __init__(self, log_id: int, size: int, stored: merkle.Read) -> None:
+        """Create a buffer for appending to a public log of `size` entries; `stored` reads its saved Merkle nodes."""
         self.log_id, self.size, self._stored = log_id, size, stored
         self.places: dict[int, str] = {}
         """A cache of area codes by id."""

@@ -86,6 +86,7 @@ class _Package:
     """A streaming writer for one OCDS release package. It writes nothing if empty, as OCDS forbids empty packages."""
 
     def __init__(self, growing: Growing, district: Place, newest: datetime) -> None:
+        """Prepare to write a district's OCDS release package, dated `newest`, into the streamed ZIP `growing`."""
         self._growing, self._district, self._newest = growing, district, newest
         self._file: IO[bytes] | None = None
 

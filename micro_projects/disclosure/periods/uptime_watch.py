@@ -25,6 +25,7 @@ class Watch:
     """A periodic uptime probe of the web server listening on `port` on this host."""
 
     def __init__(self, app: Flask, port: int) -> None:
+        """Create an uptime probe for the web server listening on `port` on this host."""
         self._app, self._port = app, port
         self._next = 0.0
 

@@ -34,6 +34,7 @@ class Progress:
     """
 
     def __init__(self) -> None:
+        """Start tracking which notices this process has generated PDFs for, and which have failed."""
         self.done = 0
         self.longer = 0
         self.failed: set[int] = set()

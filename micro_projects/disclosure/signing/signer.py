@@ -39,6 +39,7 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
     """The signer refuses to sign. `what` is one of `models.ALARMS` and `why` explains it to the operator."""
 
     def __init__(self, what: str, why: str) -> None:
+        """Record the signer's refusal to sign a log checkpoint: `what` is the alarm code, `why` the explanation."""
         super().__init__(f"{what}: {why}")
         self.what, self.why = what, why
 

@@ -191,6 +191,7 @@ class InWords:
     """A list of conditions that is translated only when converted to a string."""
 
     def __init__(self, conditions: Sequence[Condition]) -> None:
+        """Hold payment conditions so that they are translated only when converted to a string."""
         self.conditions = tuple(conditions)
 
     def __str__(self) -> str:

@@ -78,6 +78,9 @@ class Listing(Form):
     )
 
     def __init__(self, *args: Any, offers: Sequence[Offered], **kwargs: Any) -> None:
+        """Build the form for listing a resident's need publicly; `offers` are the partner offers it can be matched
+        with.
+        """
         super().__init__(*args, **kwargs)
         self.offer.choices = [
             SelectChoice(0, _("还没有，等单位认领")),
@@ -103,6 +106,9 @@ class Why(Form):
     text = StringField(_l("原因"), [required(_l("请写一句话。")), at_most(200)])
 
     def __init__(self, *args: Any, public: bool = False, **kwargs: Any) -> None:
+        """Build the form for the reason a need is declined or given up; `public` selects the hint on who can read
+        it.
+        """
         super().__init__(*args, prefix="no-", **kwargs)
         self.text.description = _l("会公开。") if public else _l("只有这位居民和社区工作人员看得到。")
 

@@ -42,6 +42,11 @@ class Report(Form):
     contact = StringField(_l("电话或者别的联系方式"), [at_most(100)])
 
     def __init__(self, *args: Any, signed_in: bool, worker: bool, **kwargs: Any) -> None:
+        """Build the form for reporting a problem.
+
+        Only a community `worker` gets the fields for reporting on someone's behalf; other `signed_in` users are not
+        asked for a name or contact details.
+        """
         super().__init__(*args, **kwargs)
         if not worker:
             del self.helping, self.resident
@@ -110,6 +115,11 @@ class Reply(Form):
     )
 
     def __init__(self, *args: Any, asked: int, open_: bool, **kwargs: Any) -> None:
+        """Build the form in which a service request's reporter says whether it is solved.
+
+        `asked` counts how often they were asked; the second time is a follow-up question. Before that, the question
+        is omitted unless `open_` (the request awaits their reply).
+        """
         super().__init__(*args, **kwargs)
         self._yes: bool = self.solved.data == "yes"
         if asked > 1:
@@ -129,5 +139,6 @@ class Join(Form):
     other = SelectField(_l("和哪一件是同一件事"), [require_choice()], choices=[])
 
     def __init__(self, *args: Any, others: Sequence[tuple[str, str]], **kwargs: Any) -> None:
+        """Build the form for merging a service request into one of `others`, given as (code, text) pairs."""
         super().__init__(*args, **kwargs)
         self.other.choices = choices((code, f"{code} {words[:40]}") for code, words in others)

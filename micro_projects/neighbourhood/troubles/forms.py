@@ -51,6 +51,9 @@ class Trouble(Report):
     width = IntegerField(validators=[Optional()])
 
     def __init__(self, *args: Any, grids: Sequence[Place], duties: Iterable[ListLine], **kwargs: Any) -> None:
+        """Build the form for reporting a neighbourhood problem, with `grids` as locations and `duties` as
+        categories.
+        """
         super().__init__(*args, **kwargs)
         self.grid.choices = [
             SelectChoice("", _("说不清，或者不止一处")),
@@ -87,6 +90,7 @@ class Sort(Form):
     duty = SelectField(_l("对应的清单事项"), [require_choice()], choices=[])
 
     def __init__(self, *args: Any, duties: Iterable[ListLine], **kwargs: Any) -> None:
+        """Build the form for classifying a service request under one of `duties`, the lines of the duty list."""
         super().__init__(*args, **kwargs)
         self.duty.choices = choices((line.code, f"{line.name}（{line.unit}）") for line in duties)
 
@@ -97,6 +101,9 @@ class Help(Form):
     office = SelectField(_l("协办层级"), [require_choice()], choices=[])
 
     def __init__(self, *args: Any, levels: Iterable[str], **kwargs: Any) -> None:
+        """Build the form for asking for help with a service request; `levels` are the administrative levels to
+        offer.
+        """
         super().__init__(*args, **kwargs)
         self.office.choices = choices((key, _(LEVELS[key])) for key in levels)
 

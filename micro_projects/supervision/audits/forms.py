@@ -44,6 +44,7 @@ class Open(Form):
     )
 
     def __init__(self, *args: Any, places: list[tuple[str, str]], **kwargs: Any) -> None:
+        """Build the form for opening an audit; `places` are the (code, name) pairs of the areas to choose from."""
         super().__init__(*args, **kwargs)
         self.place.choices = [SelectChoice(code, name) for code, name in places]
 

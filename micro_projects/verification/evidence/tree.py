@@ -11,6 +11,7 @@ class Tree:
     """A Merkle tree that stores each level's complete nodes in one byte array."""
 
     def __init__(self, leaves: Iterable[bytes]) -> None:
+        """Build an in-memory Merkle tree from the leaf hashes `leaves`."""
         self._levels = [bytearray()]
         for leaf in leaves:
             self._levels[0] += leaf

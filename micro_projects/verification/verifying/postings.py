@@ -53,6 +53,9 @@ class Unseen:
     """An index of the money entries without facts, by subject. Their kinds remain public."""
 
     def __init__(self, case: Case) -> None:
+        """Index, by subject and posting type, the first ledger entries without facts in the logs being verified
+        (`case`).
+        """
         self._first: dict[str, dict[str, Place]] = {}
         for entry in case.untold(*POSTING):
             acts = self._first.setdefault(entry.subject, {})

@@ -15,6 +15,7 @@ class Progress:
     """A progress bar on the stream `to`, shown only if it is a terminal."""
 
     def __init__(self, to: TextIO = sys.stderr) -> None:
+        """Create a progress bar that is drawn on the stream `to` only if it is a terminal."""
         self._to = to
         self._shown = to.isatty()
         self._began = self._drawn = time.monotonic()

@@ -52,6 +52,9 @@ class Unreadable(Exception):  # noqa: N818 - reads as what it says
     """The input is invalid or malicious and cannot be verified at all. The command exits with status 2."""
 
     def __init__(self, where: str, code: str, **facts: Known) -> None:
+        """Record why the input at `where` cannot be verified at all; `code` selects the message and `facts` fill
+        it.
+        """
         super().__init__(code)
         self.where, self.code, self.facts = where, code, facts
 
@@ -60,6 +63,9 @@ class Broken(Exception):  # noqa: N818 - reads as what it says
     """One file is missing or damaged. It is reported as a fault and verification continues."""
 
     def __init__(self, where: str, code: str, **facts: Known) -> None:
+        """Record a missing or damaged file at `where` as a verifier fault; `code` selects the message, `facts` fill
+        it.
+        """
         super().__init__(code)
         self.fault = Fault(where, code, facts)
 

@@ -15,6 +15,7 @@ class Malformed(ValueError):  # noqa: N818 - reads as what it says
     """A value is missing or has the wrong type. `key` names it."""
 
     def __init__(self, key: str) -> None:
+        """Record that the JSON value named `key` in the verifier's input is missing or has the wrong type."""
         super().__init__(key)
         self.key = key
 

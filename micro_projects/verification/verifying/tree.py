@@ -15,6 +15,7 @@ class Tree:
     __slots__ = ("levels", "size")
 
     def __init__(self, leaves: bytes) -> None:
+        """Rebuild a log's Merkle tree from `leaves`, its concatenated 32-byte leaf hashes."""
         self.size = len(leaves) // HASH
         self.levels = [leaves]
         while len(self.levels[-1]) >= 2 * HASH:

@@ -38,6 +38,9 @@ class Memory:
     """A witness's state folder, created with a new key if needed. `name` names that key, typically after the host."""
 
     def __init__(self, folder: Path, name: str) -> None:
+        """Open a log witness's state folder and load its private key, first generating one called `name` if it has
+        none.
+        """
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         self.folder = folder
         kept = folder / PRIVATE

@@ -39,6 +39,9 @@ class Fetcher:
     """An HTTP client for one host, with size and time limits and no redirects."""
 
     def __init__(self, address: str, client: httpx.Client | None = None) -> None:
+        """Create a log witness's HTTP client for the base URL `address`; `client` replaces the default httpx
+        client.
+        """
         self.address = address.rstrip("/")
         self.client = client or httpx.Client(timeout=20, follow_redirects=False)
 

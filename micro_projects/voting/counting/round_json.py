@@ -175,6 +175,9 @@ class _Reader:
     """Validates parsed JSON, raising `Refused` with the source line of each error."""
 
     def __init__(self, value: Any, text: str) -> None:
+        """Create a validator for a voting round's parsed JSON `value`; the source `text` gives errors their line
+        numbers.
+        """
         self.value, self._text = value, text
 
     def line(self, mark: str) -> int:

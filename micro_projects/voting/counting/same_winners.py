@@ -74,6 +74,12 @@ class _Moments:
         at: Mapping[str, Status],
         winners: frozenset[str],
     ) -> None:
+        """Prepare a search for a project ranking, possible with missing or surplus ballots, that changes the
+        `winners`.
+
+        `reach` bounds the scores, `contest` lists the competing projects and `terms` holds the funding constraints.
+        `at` says whether each project is in the contest, out of it or possibly either.
+        """
         self.terms, self.contest, self.at, self.winners = terms, contest, at, winners
         budget = reach.data.budget
         self.start = BudgetState(budget, rule.overshoot * budget)

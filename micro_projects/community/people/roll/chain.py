@@ -89,6 +89,10 @@ class Chain:
         key: int | None = None,
         report: Callable[[int, int], None] | None = None,
     ) -> None:
+        """Prepare a large import of a community's resident roll, run by `by` in many short transactions.
+
+        `key` is the id of an existing import record, or None to create one. `report` receives (done, total).
+        """
         self.by, self.place, self.key = by, place, key
         self.worker = secrets.token_hex(8)
         self.report = report or (lambda done, of: None)

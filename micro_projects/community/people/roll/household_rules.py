@@ -115,6 +115,7 @@ class Spellings:
     """An index of a roll's household spellings and locations."""
 
     def __init__(self, there: Iterable[tuple[str, int | None]]) -> None:
+        """Index how a resident roll spells its household numbers; `there` holds (household number, grid id) pairs."""
         self._ways: defaultdict[str, list[str]] = defaultdict(list)
         self._marks: dict[str, _Marks] = {}
         for household, grid_id in there:

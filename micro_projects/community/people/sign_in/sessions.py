@@ -22,6 +22,10 @@ class SignedIn(UserMixin):  # type: ignore[misc]
     """
 
     def __init__(self, actor: Actor, epoch: int, two_steps: int | None) -> None:
+        """Wrap `actor` as the Flask-Login user, suspending roles that need two-step verification until it is done.
+
+        `epoch` is the person's session version; `two_steps` is the Unix time of that verification, or None.
+        """
         self.full = actor
         self.two_steps = two_steps
         self.held_back = two_steps is None and _asked_of(actor)

@@ -33,6 +33,10 @@ class Bells:
     """
 
     def __init__(self, path: Path) -> None:
+        """Map the file at `path`, through which web workers signal council session changes to each other.
+
+        The file is created if missing. If it is unusable, a warning is logged and polls query the database.
+        """
         self._marks: mmap.mmap | None = None
         try:
             handle = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)

@@ -95,6 +95,7 @@ class Watch:
     """Thread-safe cache of the live state of recently polled sessions, one per worker."""
 
     def __init__(self, rung: Bells) -> None:
+        """Create a worker's cache of council sessions' live state; `rung` signals which sessions have changed."""
         self._bells = rung
         self._known: OrderedDict[str, Seen] = OrderedDict()
         self._lock = threading.Lock()

@@ -36,6 +36,7 @@ class ItemsField(RowsField):
     """Text field for a price's line items, one per line. Validation parses them into `items`."""
 
     def __init__(self, label: Any = None, validators: Any = None, **kwargs: Any) -> None:
+        """Create a text field for a price estimate's line items, one per line, with a default hint."""
         kwargs.setdefault(
             "description",
             _l("每行一项：名称，单位，数量，单价（元）。可以从表格里整块粘贴。总价由系统加出来。"),

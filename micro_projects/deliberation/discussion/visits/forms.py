@@ -92,6 +92,7 @@ class ReportForm(Form):
     alt3 = AltField(_l("照片三说明"), of="photo3")
 
     def __init__(self, *args: Any, coming: Mapping[int, str], **kwargs: Any) -> None:
+        """Build a site visit's report form; `coming` maps the ids of those who signed up to their names."""
         super().__init__(*args, **kwargs)
         self.came.choices = [SelectChoice(one, name) for one, name in coming.items()]
         if not coming:

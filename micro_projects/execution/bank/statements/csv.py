@@ -87,6 +87,7 @@ class _Row:
 
 class _Wrong(Exception):  # noqa: N818 - becomes a line of the answer
     def __init__(self, why: str, typed: str = "") -> None:
+        """Record an invalid row of a bank statement: `why` is the message, `typed` the offending cell text."""
         super().__init__(why)
         self.why, self.typed = why, typed
 

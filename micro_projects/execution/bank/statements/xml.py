@@ -54,6 +54,9 @@ _ENTRY = re.compile(rb"<(?:\w+:)?Ntry[\s>]")
 
 class _Wrong(Exception):  # noqa: N818 - becomes a line of the answer
     def __init__(self, at: Element, why: str, typed: str = "") -> None:
+        """Record an error at element `at` of an XML bank statement: `why` is the message, `typed` the offending
+        text.
+        """
         super().__init__(why)
         self.fault = Fault(at.line, why, {"typed": typed[:40]})
 

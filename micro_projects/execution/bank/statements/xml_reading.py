@@ -97,6 +97,7 @@ class _Tree:
     """Expat handlers that build the `Element` tree."""
 
     def __init__(self, reader: expat.XMLParserType) -> None:
+        """Create the handlers' state for building an element tree from the events of the Expat parser `reader`."""
         self.reader = reader
         self.root: Element | None = None
         self.namespace = ""

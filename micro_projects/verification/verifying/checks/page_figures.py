@@ -45,6 +45,7 @@ class _Rows(HTMLParser):
     """An HTML parser that collects top-level table rows and list items, with all other text in `outside`."""
 
     def __init__(self) -> None:
+        """Create an HTML parser that collects the table rows and list items of an evidence bundle's readable page."""
         super().__init__()
         self.rows: list[_Row] = []
         self.outside = _Row("")

@@ -27,6 +27,10 @@ class Bundle:
     """A `Record` backed by a bundle's files. Construction raises `Unreadable` if the layout is invalid."""
 
     def __init__(self, files: ZipFiles | FolderFiles) -> None:
+        """Index the logs and disclosures in an evidence bundle's `files`.
+
+        Raises `Unreadable` if the layout is invalid.
+        """
         self._files = files
         self.name = files.name
         if "manifest.json" not in files.sizes:

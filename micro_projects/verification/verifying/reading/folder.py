@@ -18,6 +18,10 @@ class FolderFiles:
     """The files under `folder`. Construction raises `Unreadable` if any is a link, pipe or device."""
 
     def __init__(self, folder: Path) -> None:
+        """List the files of the evidence bundle unpacked in `folder`.
+
+        Raises `Unreadable` if any is unsafe or too large.
+        """
         self.name = folder.name or str(folder)
         self._folder = folder
         census = Census(self.name)

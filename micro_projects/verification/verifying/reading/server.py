@@ -67,6 +67,9 @@ class Site:
     """An HTTP client for one site, with a limit on the total bytes fetched."""
 
     def __init__(self, base: str) -> None:
+        """Create the verifier's HTTP client for the site at the URL `base`, with a limit on the total bytes
+        fetched.
+        """
         self.base = base
         self._left = MOST_FETCHED
         # Bypass any configured proxy for local hosts.
@@ -124,6 +127,11 @@ class Server:
     files = None
 
     def __init__(self, site: Site, only: str = "") -> None:
+        """Fetch the list of public logs to verify from a running `site`; `only` names a log that must be among
+        them.
+
+        Raises `Unreadable` if the list cannot be fetched or is invalid.
+        """
         self._site = site
         self.name = site.base
         self._notes: dict[str, bytes] = {}
@@ -211,6 +219,10 @@ class _Fetched(Bundle):
     """A bundle downloaded to a temporary file, which is deleted on close."""
 
     def __init__(self, site: Site, address: str) -> None:
+        """Download the evidence bundle at the URL `address` to a temporary file, close `site` and open the bundle.
+
+        Raises `Unreadable` if the download fails or the bundle is invalid.
+        """
         self._folder = tempfile.TemporaryDirectory(prefix="verify-")
         path = Path(self._folder.name) / (Path(urlsplit(address).path).name or "bundle.zip")
         try:

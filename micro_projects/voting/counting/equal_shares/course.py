@@ -107,6 +107,9 @@ class Hints:
     """
 
     def __init__(self, lower: SharesRun, start: Fraction) -> None:
+        """Prepare to reuse the price bounds of `lower`, an Equal Shares run with a lower per-voter budget than
+        `start`.
+        """
         self.purchases = lower.bought
         self.number = 0
         self.rise = float(start - lower.start)
@@ -157,6 +160,11 @@ class Run(ABC):
         rank: Sequence[int],
         groups: Mapping[int, tuple[str, ...]],
     ) -> None:
+        """Set up an Equal Shares run with the per-voter budget `start`.
+
+        By project index, `costs` gives the integer cost, `rank` the tie-breaking rank and `groups` the mutually
+        exclusive groups.
+        """
         self.course = SharesRun(start)
         self.costs, self.rank, self.groups = costs, rank, groups
         self.taken: dict[str, int] = {}

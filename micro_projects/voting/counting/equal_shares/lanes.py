@@ -72,6 +72,10 @@ class Lanes:
     """Vectorised Equal Shares for one electorate. A project's *line* is its table row, in tie-breaking order."""
 
     def __init__(self, shares: Shares, rank: Sequence[int]) -> None:
+        """Build the arrays for running Equal Shares at many per-voter budgets at once.
+
+        `shares` holds the projects and their supporters; `rank` gives each project's tie-breaking rank.
+        """
         electorate = shares.electorate
         self.open = sorted((p for p in electorate.open if shares.votes(p)), key=rank.__getitem__)
         self.lines = {project: line for line, project in enumerate(self.open)}

@@ -126,6 +126,9 @@ class _Run(Run):
     """
 
     def __init__(self, shares: Shares, start: Fraction, rank: Sequence[int]) -> None:
+        """Set up a numpy Equal Shares run on the electorate in `shares`, with per-voter budget `start` and
+        tie-breaking order `rank`.
+        """
         super().__init__(start, shares.electorate.costs, rank, shares.electorate.groups)
         self.shares = shares
         count = len(shares.weights)

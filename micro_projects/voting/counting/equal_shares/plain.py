@@ -55,6 +55,9 @@ class _Run(Run):
     """A run with exact balances. `left` is the per-voter balance for each distinct ballot."""
 
     def __init__(self, shares: Shares, start: Fraction, rank: Sequence[int]) -> None:
+        """Set up an exact-fraction Equal Shares run on the electorate in `shares`, with per-voter budget `start`
+        and tie-breaking order `rank`.
+        """
         super().__init__(start, shares.electorate.costs, rank, shares.electorate.groups)
         self.shares = shares
         self.left = [start] * len(shares.weights)

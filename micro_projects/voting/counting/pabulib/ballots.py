@@ -25,6 +25,7 @@ class _Oddities:
     """Counts of irregular ballots by kind, with the first line of each kind."""
 
     def __init__(self) -> None:
+        """Start an empty tally of the irregular ballots in a Pabulib file, by kind."""
         self.found: dict[str, tuple[int, int]] = {}
 
     def add(self, code: str, line: int) -> None:

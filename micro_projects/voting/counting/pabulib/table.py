@@ -31,6 +31,7 @@ class PlainRows(Sequence[Row]):
     """Rows without quoting, stored as raw lines and split on access."""
 
     def __init__(self, numbers: Sequence[int], lines: list[str]) -> None:
+        """Hold a Pabulib section's unquoted `lines`, to be split on access; `numbers` are their line numbers."""
         self.numbers, self.lines = numbers, lines
 
     def __len__(self) -> int:

@@ -113,6 +113,10 @@ class _Recounts:
     def __init__(
         self, data: RoundData, rule: Rule, ties: Ties, least: Least, between: Callable[[], None]
     ) -> None:
+        """Count a voting round as the baseline for recounts with ballots added or removed.
+
+        `least` maps a ballot count to the score threshold; `between` is called between recounts.
+        """
         self.data, self.rule, self.ties, self.least, self.between = data, rule, ties, least, between
         self.base = self._counted(data)
 

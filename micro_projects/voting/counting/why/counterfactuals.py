@@ -61,6 +61,11 @@ class WhatIf:
         *,
         choosing: bool = False,
     ) -> None:
+        """Prepare what-if queries on a greedy count of `standing` under the funding constraints `terms`.
+
+        `contest` lists the projects in rank order and `purses` the budget state before each and at the end. `least`
+        is the score threshold; `choosing` means that each extra point is also an extra voter.
+        """
         self.standing, self.least = standing, least
         self.step = standing.data.step
         self._choosing = choosing or standing.data.form == "approval"

@@ -27,6 +27,7 @@ class Supporters:
     """The supporters of each project, as indexes (rows) of distinct ballots. `weights`: the voters per row."""
 
     def __init__(self, data: RoundData) -> None:
+        """Index, for each project in a voting round, the distinct ballots that name it and those that support it."""
         self.weights: Rows = np.array([times for _, times in data.ballots], dtype=np.int64)
         named: dict[str, list[int]] = {project.id: [] for project in data.projects}
         supported: dict[str, list[int]] = {project.id: [] for project in data.projects}
@@ -49,6 +50,9 @@ class Money:
     """The balance of each distinct ballot (row) before purchase t; t = number of purchases means after the last."""
 
     def __init__(self, who: Supporters, start: Fraction, purchases: Sequence[Purchase]) -> None:
+        """Compute the balances of the voters `who` before each Equal Shares purchase, from the per-voter budget
+        `start`.
+        """
         self.who, self.start = who, start
         self.prices = [purchase.price for purchase in purchases]
         self.near = NEAR * max(float(start), 1e-300)

@@ -71,6 +71,10 @@ class SharesCount:
         money: Money,
         between: Callable[[], object] = lambda: None,
     ) -> None:
+        """Prepare what-if recounts of the Equal Shares result `counted`, whose purchases are recorded in `trace`.
+
+        `who` gives each project's supporters and `money` their balances; `between` is called between recounts.
+        """
         self.counted, self.trace, self.who, self.money = counted, trace, who, money
         self.standing = counted.standing
         self.rising, self.completed = trace.step is not None, trace.completion is not None

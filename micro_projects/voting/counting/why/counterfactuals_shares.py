@@ -40,6 +40,7 @@ class SharesWhatIf:
     """Counterfactual queries on an Equal Shares run that lacks the project in question."""
 
     def __init__(self, standing: ScoredRound, money: Money, purchases: tuple[Purchase, ...]) -> None:
+        """Prepare what-if queries on an Equal Shares run, given its `purchases` and the voters' balances (`money`)."""
         self._standing, self._money, self._purchases = standing, money, purchases
         self._step = standing.data.step
         self._groups = standing.rule.groups()

@@ -46,6 +46,9 @@ class Most(Money):
     """Upper bounds on each row's balance before each purchase, valid across a level. Not for exact sums."""
 
     def __init__(self, who: Supporters, start: Fraction, purchases: Sequence[Purchase]) -> None:
+        """Compute upper bounds on the balances of the voters `who` before each Equal Shares purchase, from the
+        per-voter budget `start`.
+        """
         self.who, self.start = who, start
         self.has = np.full((len(purchases) + 1, len(who.weights)), float(start) * (1 + NEAR))
         for t, bought in enumerate(purchases):
@@ -94,6 +97,10 @@ class Levels:
     """The levels of an Add1 count, computed lazily. `raises` is the step at which that count stopped."""
 
     def __init__(self, backing: Backing, who: Supporters, winners: Collection[str], raises: int = 0) -> None:
+        """Prepare what-if recounts of Equal Shares with a rising per-voter budget (Add1).
+
+        `backing` and `who` index the supporters. The original count chose `winners` after `raises` increments.
+        """
         self._backing, self._who, self._winners, self._raises = backing, who, winners, raises
         self._standing = backing.standing
         self._open = [p for p in self._standing.data.projects if not p.withdrawn]
@@ -214,6 +221,7 @@ class Starts:
     """Evaluates one round at chosen Add1 steps, to find the step at which its count stops."""
 
     def __init__(self, method: Method) -> None:
+        """Prepare to run the Equal Shares variant `method` at chosen steps of its rising per-voter budget (Add1)."""
         self._shares, self._rank = method.shares, method.ranks()
         self._run, self._starts, self.within = method.runs(self._rank), method.starts(), method.within
         budget = method.standing.data.budget / method.shares.electorate.unit
@@ -344,6 +352,9 @@ class Kept:
     """A lazy cache over an iterator of Add1 levels. `buys`: the purchases at each step found so far."""
 
     def __init__(self, levels: Iterator[Known]) -> None:
+        """Create a lazy cache over `levels`, the ranges of per-voter budgets that give the same Equal Shares
+        purchases.
+        """
         self._levels, self._found, self.buys = levels, list[Known](), list[Buys]()
 
     def __iter__(self) -> Iterator[Known]:

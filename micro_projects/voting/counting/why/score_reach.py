@@ -39,6 +39,10 @@ class Reach:
     def __init__(
         self, data: RoundData, ties: Ties, allowed: Allowed, least: Least, missing: int, surplus: int
     ) -> None:
+        """Prepare bounds on a round's scores if up to `missing` ballots were added and up to `surplus` removed.
+
+        `allowed` limits what a ballot can contain; `least` maps a ballot count to the score threshold.
+        """
         self.data, self.ties, self.allowed, self.least = data, ties, allowed, least
         self.cast = data.cast
         self.missing, self.surplus = missing, min(surplus, self.cast)

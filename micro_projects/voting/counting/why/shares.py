@@ -69,6 +69,11 @@ class _Told:
     """Builds each project's `Shares` figures for one Equal Shares count."""
 
     def __init__(self, counted: Count, trace: Trace, asked: SharesCount, known: Mapping[str, Flow]) -> None:
+        """Prepare each project's explanation of the Equal Shares result `counted`, whose purchases are in `trace`.
+
+        `asked` supplies the supporters and their balances; `known` says, by project, where its supporters' money
+        went.
+        """
         self.counted, self.trace, self.money, self.flows = counted, trace, asked.money, known
         self.who = asked.who
         self.projects = {project.id: project for project in counted.data.projects}
