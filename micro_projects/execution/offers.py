@@ -76,7 +76,11 @@ class Seen:
 
 
 def offers(seen: Seen, by: Actor | None, now: datetime) -> list[Offer]:
-    """Return the actions open to `by` on a project's page, most pressing first; empty for anonymous visitors."""
+    """Return the action buttons for user `by` on a project's page, one per URL; empty for anonymous visitors.
+
+    `seen` is the page's loaded data. The order is fixed, by role, not by urgency. Actions that require
+    impartiality are omitted if the user has a conflict of interest.
+    """
     if by is None:
         return []
     project = seen.whole.project

@@ -11,9 +11,10 @@ _LENGTH_BYTES = 4
 
 
 def seal(public_key: bytes, payload: bytes, size: int) -> bytes:
-    """Pad `payload` to `size` bytes and encrypt it, so that its length reveals nothing.
+    """Return `payload` encrypted to `public_key`, padded so that the result's length reveals nothing about it.
 
-    Raises `ValueError` if it does not fit.
+    The plaintext is `size` bytes: a 4-byte length prefix, the payload and zeros. Raises `ValueError` if the
+    payload is longer than `size` - 4 bytes.
     """
     space = size - _LENGTH_BYTES - len(payload)
     if space < 0:

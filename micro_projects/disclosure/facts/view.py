@@ -129,8 +129,10 @@ def _days(facts: Mapping[str, Any]) -> Table | None:
 
 
 def with_titles(facts: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a copy of a log entry's facts with a title added to each row of `projects`; the log has only code and
-    text hash.
+    """Return a copy of a public log entry's data, adding the proposal's `title` to each row of its `projects` list.
+
+    The log stores only codes and text hashes, so titles are looked up by code (None if unknown); a row's own title
+    is kept. The copy is unchanged if `projects` is not a list of dicts with codes or no title lookup is registered.
     """
     listed = facts.get("projects")
     rows = [row for row in listed if isinstance(row, dict)] if isinstance(listed, list) else []

@@ -83,9 +83,11 @@ def files_beside(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
 
 
 def entry_beside(file: File) -> tuple[str, int]:
-    """Return (log code, index) of the entry under which a file can be redacted. Raises `Refused` (404) if none.
+    """Return (log code, entry index) of the public log entry to which a request to redact an upload is attached.
 
-    The latest entry up to the upload is preferred, about the file's subject or else its cycle.
+    Entries about the record that the file belongs to (such as a project) come first, then those about its annual
+    cycle. Of these, the latest up to the upload is chosen, or else the latest of all. Raises `Refused` (404) if
+    no redactable entry exists.
     """
     subject = require_found(db.session.get(SubjectRow, file.subject_id or 0), NO_ENTRY)
     query = select(Log.code, LogEntry.index).join(Log, Log.id == LogEntry.log_id)

@@ -78,7 +78,7 @@ class _Moments:
         `winners`.
 
         `reach` bounds the scores, `contest` lists the competing projects and `terms` holds the funding constraints.
-        `at` says whether each project is in the contest, out of it or possibly either.
+        `at` says whether each project meets the score threshold: "in", "out" or "either".
         """
         self.terms, self.contest, self.at, self.winners = terms, contest, at, winners
         budget = reach.data.budget

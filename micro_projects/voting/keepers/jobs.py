@@ -20,7 +20,10 @@ UNTAKEN, UNRETURNED = "round.keepers_wait", "round.shares_wait"
 
 
 def on_paper(now: datetime) -> Iterator[Due]:
-    """Yield the rounds whose three key shares are confirmed but whose key is not yet given up."""
+    """Yield a scheduler item for each voting round whose ballot decryption key can now be deleted from the server.
+
+    These rounds have not opened yet, and all three key trustees have confirmed that they hold their key share.
+    """
     for round_ in keeper_queries.to_give_up():
         yield Due(str(round_.id), round_.state_since)
 

@@ -118,9 +118,11 @@ def to_prove(now: datetime) -> Iterator[Due]:
 
 
 def to_void(now: datetime) -> Iterator[Due]:
-    """Yield the rounds that can only be voided and have no pending motion, even if an earlier motion was defeated.
+    """Yield a scheduler item for each voting round whose council motion to void it must be filed or withdrawn.
 
-    Also yields rounds whose lost-key motion is to be withdrawn.
+    One is filed, unless one is pending, if a ballot count discrepancy could change a winner or went unexplained,
+    or the decryption key is lost after closing; an earlier defeat does not prevent this. A lost-key motion is
+    withdrawn once the key is back or no longer needed.
     """
     for round_, moved in reconcile_queries.held():
         yield Due(f"{round_.id}:{moved}", round_.state_since)

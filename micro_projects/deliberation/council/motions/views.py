@@ -50,7 +50,10 @@ def move(code: str, number: int) -> Any:
 @bp.post("/sessions/<code>/items/new")
 @allow("motion.move")
 def move_new(code: str) -> Any:
-    """Add a member's own topic and motion at the end of the agenda."""
+    """Handle the form that appends a new topic and its motion to an open council session's agenda.
+
+    The mover is the current user, or the member selected in the form when the chair acts on their behalf.
+    """
     session, people, form = queries.session(code), ticked(), Move()
     own = not people
     return handle_form(

@@ -57,8 +57,10 @@ class Method:
         return Outcome(found, tuple(turns), completion)
 
     def funds(self, project: Project, bought: Sequence[int]) -> bool:
-        """Return whether the project is among the purchases `bought` or is funded by the greedy completion after
-        them.
+        """Return whether `project` is funded, given the indexes of the projects that Equal Shares `bought`.
+
+        A project not among them is funded only if this variant spends the leftover budget greedily
+        (`self.completed`) and that pass selects it.
         """
         if self.standing.places[project.id] in bought:
             return True
