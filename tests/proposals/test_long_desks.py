@@ -30,7 +30,7 @@ def test_the_last_of_many_reaches_every_desk(story, client):
 
     client.post("/sign-in", data={"login": "officer", "password": PASSWORD})
     page = client.get("/desk").text
-    assert f"至少有 {MOST} 件" in page
+    assert f"至少有 {MOST} 项待办" in page
     assert f"只列最急的 {MOST} 件" in page
     assert listed(desk_queries.desk, officer) == [one.code for one in first]
 

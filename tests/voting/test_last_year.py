@@ -18,7 +18,8 @@ def test_the_communitys_page_leads_to_last_years_vote_proposals_and_projects(vot
     page = client.get("/c/FT-LH").text
     assert f'href="/rounds/{voting.round.code}"' in page
     assert f'href="/c/FT-LH/2026/proposals">{len(voting.codes)}件提案在议' in page
-    voids.adopted(voting, [voting.codes[:1]] * 20)
+    voting.to(voids.adopted(voting, [voting.codes[:1]] * 20).gate_unconfirmed_at)
+    voids.approve(voting, voting.codes[0])
     page = client.get("/c/FT-LH").text
     assert f'href="/rounds/{voting.round.code}"' not in page
     assert 'href="/c/FT-LH/2026/projects"' in page

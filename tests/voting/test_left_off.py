@@ -158,7 +158,10 @@ def test_its_page_tells_until_when_it_is_carried_without_further_statements(stor
     story.deliberate([late])
     story.to(voids.adopted(story, [[first.code]] * 17).gate_unconfirmed_at)
     client, address = story.app.test_client(), f"/proposals/{late.code}"
-    assert ["会通知您" in sees(who, address) for who in ("resident01", "resident02")] == [True, False]
+    assert ["开始征集时，会通知您" in sees(who, address) for who in ("resident01", "resident02")] == [
+        True,
+        False,
+    ]
     later = opened(story.founded, story.clock.now(), year=2027)
     assert "可以带着附议再提" in client.get(address).text
     with counted() as asked:
