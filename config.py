@@ -18,7 +18,7 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from micro_projects.kernel import atomic_file, shared_folder
-from micro_projects.kernel.clock import Clock, KeptClock, clock_from
+from micro_projects.kernel.clock import Clock, KeptClock, RehearsalClock, clock_from
 from micro_projects.kernel.hostnames import exchanged
 
 PREFIX = "MICRO_PROJECTS_"
@@ -125,11 +125,13 @@ class Settings:
     and are flagged for the auditor, when one of them or a place's total for the month is above this amount."""
 
     def clock_now(self) -> Clock:
-        """Return the time source: the one set by CLOCK, or the demo's simulated clock, which is persisted in HOME."""
+        """Return the time source: the one set by CLOCK, or a demo's or rehearsal's, which is persisted in HOME."""
         kept = self.home / "demo_clock"
-        if self.clock or self.production or not (self.demo or kept.exists()):
+        if self.clock or self.production:
             return clock_from(self.clock)
-        return KeptClock(kept)
+        return (
+            KeptClock(kept) if self.demo or kept.exists() else RehearsalClock(self.home / "rehearsal_clock")
+        )
 
     @property
     def channels(self) -> frozenset[str]:

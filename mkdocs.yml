@@ -52,9 +52,11 @@ nav:
       - 安装与设置:
           - admin/install.zh-CN.md
           - admin/first-setup.zh-CN.md
+          - admin/rehearsal.zh-CN.md
   - Administrators:
       - admin/install.md
       - admin/first-setup.md
+      - admin/rehearsal.md
       - admin/settings.md
       - admin/accounts.md
       - admin/imports.md

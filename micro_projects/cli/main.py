@@ -10,7 +10,7 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from copy import copy
-from datetime import datetime
+from datetime import datetime, timedelta, tzinfo
 from pathlib import Path
 from typing import IO, Any
 
@@ -134,28 +134,98 @@ def serve() -> None:
 
 
 @cli.command()
-@click.option("--until", metavar="TIME", help="Advance a demo to TIME (ISO, with zone); not in production.")
+@click.option(
+    "--until",
+    metavar="TIME",
+    help="Run the jobs due by TIME (ISO, with zone); not in production. Only a demo's clock moves: see rehearse.",
+)
 def tick(until: str | None) -> None:
     """Run pending scheduled jobs once."""
     from micro_projects.community.people.checks import require_own_key
-    from micro_projects.kernel.clock import ManualClock
+    from micro_projects.kernel.clock import KeptClock, ManualClock
+    from micro_projects.ops import rehearsal
     from micro_projects.server.scheduler import Unasked, by_hand, tick
+    from micro_projects.web.transactions import measure_clock_jump
 
     with application() as app:
         if until and app.extensions["settings"].production:
             raise click.UsageError("--until is for demo clocks, not for production")
         at = _instant(until) if until else None
         require_own_key()  # with the wrong data directory, a round's key would be publicly reported as lost
+        rehearsal.resume(app)
+        own_clock = app.extensions["clock"]
         if at:
             from micro_projects.demo.filling import skip_to
 
             skip_to(app, at)
             app.extensions["clock"] = ManualClock(at)
+            if measure_clock_jump(app) is not None:  # once served, jobs only run at the machine's time
+                raise NotDone(f"no jobs were run. {_describe_unmoved_clock(own_clock.now())}")
         try:
             click.echo(f"{tick(app) if until else by_hand(app)} done")
         except Unasked as kind:
-            why = " ".join(f"{type(kind.__cause__).__name__} {kind.__cause__}".split())
-            raise NotDone(f"{kind} could not say what is due; all other work is done: {why}") from kind
+            raise NotDone(_describe_failed_job(kind)) from kind
+    if at and not isinstance(own_clock, KeptClock):
+        note = f"ran the jobs due by {_format_time(at)}. {_describe_unmoved_clock(own_clock.now())}"
+        click.echo(note, err=True)  # programs read standard output
+
+
+@cli.command()
+@click.option("--to", metavar="TIME", help="A date or time in Beijing time: 2027-03-02 or 2027-03-02T09:00.")
+@click.option("--days", type=click.IntRange(1, 366), help="Move forward by this many days.")
+@click.option("--yes", is_flag=True, help="Do not ask before the first move.")
+def rehearse(to: str | None, days: int | None, yes: bool) -> None:
+    """Move a trial installation's clock forward, and run the jobs that fall due.
+
+    This cannot be undone, and the data can never be used in production afterwards.
+    """
+    from micro_projects.community.people.checks import require_own_key
+    from micro_projects.disclosure.sheets.making import make_due
+    from micro_projects.disclosure.signing.signer import sign_after
+    from micro_projects.extensions import db
+    from micro_projects.founding.queries import is_founded
+    from micro_projects.kernel.clock import is_rehearsal
+    from micro_projects.ops import rehearsal, schema, startup
+    from micro_projects.server.scheduler import Unasked, tick
+    from micro_projects.web.formatting import ZONE
+
+    if bool(to) == bool(days):
+        raise click.UsageError("give either --to TIME or --days N")
+    at = _instant(to, ZONE) if to else None
+    with application() as app:
+        moving = rehearsal.require_movable_clock(app)
+        startup.check_database()
+        if not (schema.is_newest(db.engine) and is_founded()):
+            raise NotDone("no district is set up here; check MICRO_PROJECTS_HOME, or run micro-projects init")
+        require_own_key()
+        rehearsal.resume(app)
+        start = moving.now()
+        end = at or start + timedelta(days=days or 0)
+        if not start < end <= start + timedelta(days=rehearsal.MOST_DAYS):
+            raise NotDone(
+                f"it is {_format_time(start)} here, and the clock only moves forward; "
+                f"give a later time, at most {rehearsal.MOST_DAYS} days ahead"
+            )
+        if channels := ", ".join(sorted(app.extensions["settings"].channels)):
+            click.echo(f"real messages are sent during this rehearsal ({channels})", err=True)
+        if not (yes or is_rehearsal(moving)):
+            click.confirm(
+                f"The data of {app.extensions['settings'].home} becomes a rehearsal and can never be used in "
+                f"production. Move its clock to {_format_time(end)}?",
+                abort=True,
+            )
+        done = 0
+        sign_after(app)  # an entry left unsigned across a move would look like a signer failure
+        for stop in rehearsal.list_stops(start, end):
+            rehearsal.move_clock(moving, stop)
+            try:
+                done += tick(app)
+            except Unasked as kind:
+                raise NotDone(f"stopped at {_format_time(stop)}: {_describe_failed_job(kind)}") from kind
+            finally:
+                sign_after(app)
+            make_due(app)
+    click.echo(f"the rehearsal time is {_format_time(moving.now())}; scheduled jobs run: {done}")
 
 
 @cli.command()
@@ -164,15 +234,18 @@ def tick(until: str | None) -> None:
 )
 def clock(right: bool) -> None:
     """Show the server's time; exit 1 while writes are blocked by a clock jump."""
+    from micro_projects.kernel.clock import is_rehearsal, read_unmoved_time
     from micro_projects.web.formatting import ZONE
     from micro_projects.web.transactions import measure_clock_jump
 
     with application() as app:
         at, steady = app.extensions["clock"].now(), app.extensions.get("steady")
         if right and steady:
-            steady.note(at)
+            steady.note(read_unmoved_time(app.extensions["clock"]))
         by = measure_clock_jump(app)
     click.echo(f"{at.astimezone(ZONE):%Y-%m-%d %H:%M:%S} ({ZONE})")
+    if is_rehearsal(app.extensions["clock"]):
+        click.echo("this is a rehearsal: the clock was moved by micro-projects rehearse")
     if by is not None:
         raise NotDone(
             f"it leapt by {round(by.total_seconds())} seconds, so nothing is done. Compare it with a clock you trust. "
@@ -312,8 +385,29 @@ def _fill_demo(app: Flask) -> None:
         filling.play(app)
 
 
-def _instant(typed: str) -> datetime:
-    """Parse the ISO time given to a command-line option.
+def _describe_unmoved_clock(now: datetime) -> str:
+    """Return the explanation that `tick --until` gives outside the demo."""
+    return (
+        f"The clock was not moved: it is {_format_time(now)}. "
+        "To move it for a rehearsal: micro-projects rehearse --to TIME"
+    )
+
+
+def _describe_failed_job(kind: Exception) -> str:
+    """Return one line about a scheduled job that could not list its due items."""
+    why = " ".join(f"{type(kind.__cause__).__name__} {kind.__cause__}".split())
+    return f"{kind} could not say what is due; all other work is done: {why}"
+
+
+def _format_time(at: datetime) -> str:
+    """Format a time for the terminal, in the district's zone."""
+    from micro_projects.web.formatting import ZONE
+
+    return f"{at.astimezone(ZONE):%Y-%m-%d %H:%M} ({ZONE})"
+
+
+def _instant(typed: str, zone: tzinfo | None = None) -> datetime:
+    """Parse the ISO time given to a command-line option; `zone` applies if it names none.
 
     Raises `click.UsageError` if it is invalid, has no zone or is outside 1900-2299.
     """
@@ -321,6 +415,7 @@ def _instant(typed: str) -> datetime:
         at = datetime.fromisoformat(typed)
     except ValueError as wrong:
         raise click.UsageError(f"{typed} is no time; give 2026-03-02T09:00+08:00") from wrong
+    at = at.replace(tzinfo=at.tzinfo or zone)
     if at.tzinfo is None:
         raise click.UsageError("the time needs its zone, as in 2026-03-02T09:00+08:00")
     if not 1900 <= at.year < 2300:

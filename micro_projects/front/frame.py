@@ -9,7 +9,8 @@ from flask import current_app, request
 
 from micro_projects.front.links import link
 from micro_projects.kernel.actor import Actor
-from micro_projects.web.context import get_actor_or_none
+from micro_projects.kernel.clock import is_rehearsal
+from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.i18n.locale import catalogue, language
 
 SERVING = frozenset({"worker"})
@@ -28,6 +29,7 @@ def frame() -> dict[str, Any]:
         "lang": language(),
         "large_print": request.cookies.get(SIZE_COOKIE) == "large",
         "demo": settings.demo,
+        "rehearsal_time": now() if is_rehearsal(current_app.extensions["clock"]) else None,
         "base_url": settings.base_url,
         "settings_url": url_for("front.preferences"),
         "sign_in_url": url_for("people.sign_in", next=_here()),

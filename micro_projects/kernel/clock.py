@@ -76,7 +76,7 @@ class KeptClock:
         """Return the offset from the system clock, rereading the file if it has changed."""
         try:
             found = self.file.stat()
-        except FileNotFoundError:
+        except (FileNotFoundError, NotADirectoryError, PermissionError):  # `init` needs no usable HOME
             return timedelta()
         written = (found.st_ino, found.st_mtime_ns)
         if written != self._read[0]:
@@ -92,7 +92,10 @@ class KeptClock:
 
     def set(self, at: datetime) -> None:
         """Set the clock to `at`, earlier or later, by storing a new offset; used when loading or resuming a demo."""
-        offset = _utc(at) - datetime.now(UTC)
+        self.set_offset(_utc(at) - datetime.now(UTC))
+
+    def set_offset(self, offset: timedelta) -> None:
+        """Store the offset from the system clock."""
         atomic_file.write_atomically(self.file, f"{offset.total_seconds()}\n".encode(), 0o644)
 
     def move_to(self, at: datetime) -> None:
@@ -103,6 +106,33 @@ class KeptClock:
     def forward(self, by: timedelta) -> None:
         """Advance the clock by `by`."""
         self.move_to(self.now() + by)
+
+
+class RehearsalClock(SystemClock):
+    """The clock outside production and the demo: the system clock, until a rehearsal stores an offset in `file`."""
+
+    def __init__(self, file: Path) -> None:
+        """Create a clock that follows `file`, which need not exist yet."""
+        super().__init__()
+        self.kept = KeptClock(file)
+
+    def now(self) -> datetime:
+        """Return the system time plus the rehearsal's offset, in UTC."""
+        return self.unmoved() + self.kept.offset
+
+    def unmoved(self) -> datetime:
+        """Return the time without the rehearsal's offset."""
+        return super().now()
+
+
+def is_rehearsal(clock: Clock) -> bool:
+    """Return whether a rehearsal has moved `clock`."""
+    return isinstance(clock, RehearsalClock) and bool(clock.kept.offset)
+
+
+def read_unmoved_time(clock: Clock) -> datetime:
+    """Return the time to check for clock jumps. It leaves out a rehearsal's moves, which are deliberate."""
+    return clock.unmoved() if isinstance(clock, RehearsalClock) else clock.now()
 
 
 def real_time(clock: Clock) -> datetime:

@@ -17,7 +17,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 import click
-from flask import Flask
+from flask import Flask, current_app
 from sqlalchemy import create_engine, func, select
 from sqlalchemy.engine import Engine
 from sqlalchemy.exc import DatabaseError
@@ -33,8 +33,9 @@ from micro_projects.disclosure.periods.uptime_models import Heartbeat
 from micro_projects.disclosure.redactions import keeping as redaction_keeping
 from micro_projects.disclosure.signing import succession as log_succession
 from micro_projects.extensions import db
+from micro_projects.kernel.clock import is_rehearsal
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.ops import migrations, pg_dump, startup
+from micro_projects.ops import migrations, pg_dump, rehearsal, startup
 from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.transactions import CLOCK_LEAPT, begin_write, measure_clock_jump
 
@@ -114,6 +115,7 @@ def restore(app: Flask, folder: Path) -> Log | None:
         _restore_postgres(engine, kept)
     older = startup.upgrade()
     since = _made_at()
+    rehearsal.resume(app)
     begun = _go_on(app)
     redaction_keeping.carry_out(app.extensions["settings"].common)
     if older:
@@ -134,6 +136,8 @@ def _made_at() -> datetime | None:
 def say_restored(app: Flask, begun: Log | None) -> None:
     """Print the restore's outcome: any new log, and a warning if serving would send real messages."""
     click.echo("restored")
+    if is_rehearsal(app.extensions["clock"]):
+        click.echo("this is a rehearsal: its clock was moved, and its data cannot be used in production")
     if begun:
         click.echo(f"the back-up holds less than was signed: the new log {begun.code} says what is missing")
     if channels := ", ".join(sorted(app.extensions["settings"].channels)):
@@ -246,6 +250,7 @@ def _restore_sqlite(engine: Engine, kept: Path) -> None:
     copy = create_engine("sqlite://", creator=lambda: sqlite3.connect(uri, uri=True))
     try:
         _check_log(copy)
+        rehearsal.require_no_conflict(current_app.extensions["settings"], copy)
         _restore_files(kept, copy)
     except DatabaseError as broken:
         raise Refused(UNREADABLE, what=str(broken.orig)) from broken
@@ -267,6 +272,7 @@ def _restore_postgres(engine: Engine, kept: Path) -> None:
         connection.exec_driver_sql("ANALYZE")  # a dump has no planner statistics
     try:
         _check_log(engine)
+        rehearsal.require_no_conflict(current_app.extensions["settings"], engine)
         _restore_files(kept, engine)
     except BaseException:
         migrations.clear(engine)

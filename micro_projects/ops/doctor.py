@@ -20,7 +20,7 @@ from micro_projects.db import sqlite
 from micro_projects.db.transactions import read_one_moment
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
-from micro_projects.ops import migrations, schema
+from micro_projects.ops import migrations, rehearsal, schema
 from micro_projects.settings import Settings, misspelt
 from micro_projects.web.errors import is_unavailable
 from micro_projects.web.transactions import measure_clock_jump
@@ -70,6 +70,8 @@ def _place(app: Flask) -> Iterator[Finding]:
         if connection.dialect.name == "sqlite":
             yield from (Finding("references", fault) for fault in sqlite.dangling(connection))
     yield from _disks(settings)
+    if conflict := rehearsal.find_conflict(settings, db.engine):
+        yield Finding("clock", conflict)
     if (
         settings.production
         and abs((app.extensions["clock"].now() - datetime.now(UTC)).total_seconds()) > MOST_DRIFT

@@ -8,10 +8,10 @@ from functools import cache
 from pathlib import Path
 
 import click
-from flask import Flask, current_app, request
+from flask import Flask, Response, abort, current_app, request
 
 from micro_projects.extensions import db
-from micro_projects.ops import schema
+from micro_projects.ops import rehearsal, schema
 from micro_projects.settings import WrongSetting
 
 SERVED = "district_served"
@@ -36,7 +36,9 @@ def migrate_to_serve() -> None:
 
 def _bring_up() -> None:
     """Apply pending migrations, and rebuild the derived data if needed."""
-    if upgrade() or _is_renewed():
+    underived = upgrade()
+    rehearsal.resume(current_app)
+    if underived or _is_renewed():
         derive()
 
 
@@ -115,7 +117,8 @@ def check_key() -> None:
 
 
 def guard_pages(app: Flask) -> None:
-    """Refuse requests until the personal data key has been verified once; for third-party WSGI servers.
+    """Refuse requests until the personal data key has been verified once, and on rehearsal data in production; for
+    third-party WSGI servers.
 
     The check is not made at import, because the database may be down and `restore` and `doctor` must run with any
     key.
@@ -126,12 +129,21 @@ def guard_pages(app: Flask) -> None:
 
     once, otherwise = cache(require_own_key), app.extensions["unready"]
 
+    @cache
+    def resume_rehearsal() -> None:
+        """Raise `WrongSetting` for rehearsal data in production; once it passes, it is not repeated."""
+        rehearsal.resume(app)
+
     def unready() -> str:
         """Return why the server is not ready, checking the personal data key first; "" if it is ready."""
         try:
             once()
         except WrongSetting:
             return "people-1.key does not open the personal data; see micro-projects doctor"
+        try:
+            resume_rehearsal()
+        except WrongSetting as wrong:
+            return str(wrong)
         return str(otherwise())
 
     app.extensions["unready"] = unready
@@ -146,6 +158,10 @@ def guard_pages(app: Flask) -> None:
                 once()
             except WrongSetting as wrong:
                 raise InvalidTag from wrong  # renders the wrong-key error page
+            try:
+                resume_rehearsal()
+            except WrongSetting as wrong:
+                abort(Response(str(wrong), 503, mimetype="text/plain"))
 
 
 def invite(app: Flask) -> None:

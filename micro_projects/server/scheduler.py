@@ -30,6 +30,7 @@ from micro_projects.disclosure.periods import uptime_actions, uptime_watch
 from micro_projects.disclosure.signing import succession
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.clock import read_unmoved_time
 from micro_projects.kernel.clock_jump import Steady
 from micro_projects.kernel.jobs import Due, Job, meanwhile
 from micro_projects.kernel.refusal import Refused, require
@@ -96,7 +97,7 @@ class Beat:
             return
         if steady:
             with suppress(OSError):  # on a full disk, the previous reading is good enough
-                steady.note(self.app.extensions["clock"].now())
+                steady.note(read_unmoved_time(self.app.extensions["clock"]))
         try:
             self.work()
         except Exception:

@@ -10,6 +10,7 @@ from flask import Flask, current_app, has_request_context, request
 
 from micro_projects.db.transactions import write_transaction
 from micro_projects.extensions import db
+from micro_projects.kernel.clock import read_unmoved_time
 from micro_projects.kernel.clock_jump import Steady
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.context import now
@@ -70,7 +71,7 @@ def begin_attempt() -> Iterator[datetime]:
 def measure_clock_jump(app: Flask) -> timedelta | None:
     """Return the size of an unconfirmed system clock jump, which blocks writes; None if the clock is trusted."""
     steady: Steady | None = app.extensions.get("steady")
-    return steady.leapt(app.extensions["clock"].now()) if steady else None
+    return steady.leapt(read_unmoved_time(app.extensions["clock"])) if steady else None
 
 
 def may_be_written(error: BaseException) -> bool:
