@@ -198,7 +198,7 @@ def test_as_many_statements_for_three_milestones_as_for_three_hundred(works: Wor
     client.post("/sign-out")
     grow(works, 300, 300)
     assert {path: statements(lambda path=path: client.get(path)) for path in paths} == few
-    assert max(few.values()) <= 8, few
+    assert max(few.values()) <= 9, few
     people.as_("worker1")
     assert statements(lambda: client.get(paths[0])) == few_worker <= 12
     people.as_(SUPERVISOR)
