@@ -251,7 +251,7 @@ def test_the_notice_to_object_to_is_that_of_todays_station(story: Story, client)
     story.disclose("D1", [story.propose("夜间照明", 45_000)])
     page = client.get("/c/FT-LH").text
     assert "拟交付投票的提案" in page
-    offered = re.search(r'href="/notices/([^"]+)"[^>]*>看公示<', page)
+    offered = re.search(r'href="/notices/([^"]+)"[^>]*>查看公示<', page)
     assert offered[1] == notices.newest(one.id, "D2")[0].code
 
 

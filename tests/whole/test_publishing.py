@@ -39,7 +39,7 @@ UNSHOWN = {
     "disclosure.objections.views.identity": "nothing is published",
     "deliberation.forums.running_views.prepare_draw": "codes are random: another draw would be shown than is made",
     "deliberation.forums.views.reply": "a resident's own answer: what is published is which code the lot names next",
-    "neighbourhood.reply_views.reply": SAID,
+    "neighbourhood.service_requests.reply_views.reply": SAID,
     "neighbourhood.views._send": SAID,
     "disclosure.views.letter_box": BUTTON,
     "disclosure.redactions.views.confirm_redaction": LISTED,

@@ -287,7 +287,7 @@ def test_the_return_of_an_equal_payment_does_not_stand_for_a_later_order_s(bank:
 def test_the_payment_s_page_promises_no_reversal_that_is_refused(bank: Bank) -> None:
     def told() -> tuple[bool, bool]:
         said = ProjectPages(bank).read("contractor1", "/payments/1")
-        return "退回的可能是上一次" in said, "财务冲回后" in said
+        return "退回的可能是上一次" in said, "财务查明原因后冲回" in said
 
     code = ordered_anew(bank)
     bring(bank, (-4_000, code), (4_000, f"退汇 {code}"))

@@ -95,9 +95,8 @@ def test_a_proposal_without_an_entry_of_its_own_has_a_bundle_that_verifies(
     assert ("files", "manifest_of") not in found(report, "cannot")
     with ZipFile(tmp_path / "bundle.zip") as opened:
         files = with_manifest({name: opened.read(name) for name in opened.namelist()}, "FT-LH-2026-999")
-    assert found(asked(zipped(files, tmp_path / "b.zip"))[1]) == {("files", "manifest_of")}, (
-        "D1 names them all"
-    )
+    expected = {("files", "manifest_of"), ("readable", "page_differs")}  # the page names its subject too
+    assert found(asked(zipped(files, tmp_path / "b.zip"))[1]) == expected, "D1 names them all"
 
 
 def test_withheld_words_are_named_by_their_number_and_that_is_no_forgery(
