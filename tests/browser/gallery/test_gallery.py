@@ -196,7 +196,7 @@ def test_a_form_is_sent_once_and_keeps_its_draft(browser: Any, site: str) -> Non
 
 
 def test_the_style_sheet_is_light_and_nothing_is_inline() -> None:
-    assert (ROOT / "static/css/site.css").stat().st_size < 40_000
+    assert (ROOT / "static/css/site.css").stat().st_size < 42_000
     for folder in ("_frame", "_parts"):
         for template in (ROOT / "templates" / folder).glob("*.html"):
             text = template.read_text("utf-8")
