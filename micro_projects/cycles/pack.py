@@ -6,7 +6,7 @@ Percentages are integer basis points (1/10,000), so the canonical JSON contains 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field, fields
+from dataclasses import asdict, dataclass, field, fields, replace
 from fractions import Fraction
 from functools import lru_cache
 from typing import Any
@@ -15,9 +15,22 @@ from micro_projects.cycles.pack_groups import ENTRIES
 from micro_projects.cycles.pack_groups.money import KINDS as _KINDS
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_
 
 KINDS = _KINDS
 """Proposal categories, each with its own cost cap."""
+PROCEDURES = {False: N_("一般程序"), True: N_("简易程序")}
+"""The name of a procedure, by whether it is the simplified one."""
+
+_IMPLIED: dict[str, Any] = {
+    "procedure": "standard",
+    "simplified_limit": 20_000_00,
+    "simplified_notice_days": 3,
+    "simplified_resolve_by": "council",
+    "simplified_round_days": 3,
+    "by_kind": False,
+}
+"""What frozen rules mean if they do not mention these. Never change a value: stored cycles depend on it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,6 +134,29 @@ class Pack:
     evaluation_least: int = 10
     matter_days: int = 10
     defect_days: int = 10
+    procedure: str = "standard"
+    simplified_limit: int = 20_000_00
+    simplified_notice_days: int = 3
+    simplified_resolve_by: str = "council"
+    simplified_round_days: int = 3
+    by_kind: bool = True
+
+    def is_small(self, cost: Money) -> bool:
+        """Return whether a project of this cost qualifies for the simplified procedure."""
+        return self.procedure == "simplified" and 0 < cost.fen <= self.simplified_limit
+
+    def for_procedure(self, simplified: bool) -> Pack:
+        """Return the rules with the notice periods and the vote of the simplified or the standard procedure."""
+        if not simplified:
+            return self
+        return replace(
+            self,
+            notice_days={
+                kind: min(days, self.simplified_notice_days) for kind, days in self.notice_days.items()
+            },
+            resolve_by=self.simplified_resolve_by,
+            round_days=self.simplified_round_days,
+        )
 
     def quorum_share(self) -> Fraction:
         """Return the quorum as an exact fraction; 6667 basis points means exactly ⅔."""
@@ -141,7 +177,10 @@ class Pack:
 
     def frozen(self) -> bytes:
         """Serialise the rules to the canonical JSON that is hashed, published and stored."""
-        return canonical.dump(asdict(self))
+        rules = asdict(self)
+        if all(rules[name] == value for name, value in _IMPLIED.items()):  # older rules keep their hash
+            rules = {name: value for name, value in rules.items() if name not in _IMPLIED}
+        return canonical.dump(rules)
 
     @classmethod
     @lru_cache(maxsize=1024)
@@ -154,10 +193,11 @@ class Pack:
     def said(cls, value: Mapping[str, Any]) -> Pack:
         """Build rules from a stored mapping.
 
-        Rules introduced later get their defaults, except that late-delivery penalties are zero.
+        Rules introduced later get their defaults, except that late-delivery penalties are zero and every
+        kind of project follows the same standard procedure.
         """
         days = {**Pack().notice_days, **value["notice_days"]}
-        return cls(**{"penalty": 0, "penalty_most": 0, **value, "notice_days": days})
+        return cls(**{"penalty": 0, "penalty_most": 0, **_IMPLIED, **value, "notice_days": days})
 
 
 SOURCE = frozenset({"caps", "quorum", "majority"})

@@ -26,7 +26,7 @@ RESOLVE_BY = {"residents": N_("居民投票"), "council": N_("居民议事会逐
 UNITS = {"resident": N_("一人一票"), "household": N_("一户一票")}
 """Voting units: one ballot per resident or per household."""
 
-_VOTED = "resolve_by=residents"
+_VOTED = "resolve_by=residents simplified_resolve_by=residents"
 _LEAST = (_VOTED, "rule=greedy_threshold")
 _SEALED = (_VOTED, "channels=web channels=booth channels=letter_code")
 _BEYOND = (_VOTED, " ".join(f"rule={rule}" for rule in RULES if rule != "mes"))

@@ -9,6 +9,7 @@ from sqlalchemy import (
     ForeignKeyConstraint,
     Index,
     UniqueConstraint,
+    false,
     select,
     true,
 )
@@ -133,6 +134,8 @@ class Notice(Base):
     """The exclusive end: 24:00 local time on the last day. None if the notice has no period."""
     gate_confirmed_at: Mapped[datetime | None]
     gate_unconfirmed_at: Mapped[datetime | None] = mapped_column(index=True)
+    simplified: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it has the period of the simplified procedure."""
     provisional: Mapped[bool]
     """Whether the dates depend on a year whose holidays have not been announced."""
     calendar_version: Mapped[str]

@@ -51,6 +51,7 @@ def bear(
         location=location,
         approved=cost,
         cap=cycles.by_id(proposal.cycle_id).pack.cap(proposal.kind),
+        simplified=proposal.simplified,
         born_at=now,
         in_use_on=None,
         retention_until=None,

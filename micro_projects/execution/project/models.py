@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, false, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
@@ -33,6 +33,8 @@ class Project(IsSubject, HasState, Base):
     """The approved amount; it never changes."""
     cap: Mapped[Money]
     """The most a project of its kind may cost, supplements included."""
+    simplified: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it follows the simplified procedure."""
     born_at: Mapped[datetime]
     in_use_on: Mapped[date | None]
     retention_until: Mapped[date | None]

@@ -2,7 +2,7 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject, SubjectRow
@@ -45,6 +45,8 @@ class Proposal(IsSubject, HasState, Base):
     estimate: Mapped[Money]
     seconds: Mapped[int]
     """The number of seconds; ``doctor`` checks it against the `second` table."""
+    simplified: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it follows the simplified procedure; decided at screening."""
     submitted_at: Mapped[datetime | None]
     organisation: Mapped[str]
     """The organisation that proposes a service, if one does."""

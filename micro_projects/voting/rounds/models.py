@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
@@ -79,6 +79,8 @@ class Round(IsSubject, HasState, Base):
     closes_at: Mapped[datetime]
     extended_from: Mapped[datetime | None]
     """The original closing time, if voting was extended for low turnout."""
+    simplified: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether it decides the cycle's proposals under the simplified procedure."""
     resolve_by: Mapped[str]
     """Who decides: ``residents``, or ``council`` by the cycle rules or after turnout was too low twice."""
     frozen_hash: Mapped[bytes]

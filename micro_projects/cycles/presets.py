@@ -1,0 +1,44 @@
+"""Ready-made cycle rules that a new community starts from."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from micro_projects.cycles.pack import Pack
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_
+
+
+@dataclass(frozen=True, slots=True)
+class Preset:
+    """A named set of rules. `label` and `description` are message ids."""
+
+    label: str
+    description: str
+    pack: Pack
+
+
+PRESETS = {
+    "simplified": Preset(
+        N_("简易程序"),
+        N_("2万元以内的项目公示3个工作日，由议事会表决；更大的项目由居民投票。"),
+        Pack(procedure="simplified"),
+    ),
+    "standard": Preset(N_("一般程序"), N_("不论金额大小，都公示5个工作日，由居民投票。"), Pack()),
+    "standalone": Preset(
+        N_("议事会独立使用"),
+        N_("2万元以内的项目走简易程序；提案有2人附议即可，全部由议事会表决。"),
+        Pack(procedure="simplified", resolve_by="council", seconders=2),
+    ),
+}
+DEFAULT_PRESET = "simplified"
+
+
+def build_pack(preset: str = DEFAULT_PRESET, budget: Money | None = None) -> Pack:
+    """Return a preset's rules. Given a `budget`, lower the caps and thresholds that would exceed it."""
+    pack = PRESETS[preset].pack
+    if budget is None:
+        return pack
+    pack = replace(pack, pool=budget.fen)
+    caps = {kind: min(cap, pack.round_budget().fen) for kind, cap in pack.caps.items()}
+    return replace(pack, caps=caps, quotations_from=min(pack.quotations_from, max(caps.values())))
