@@ -139,7 +139,7 @@ class Pack:
     simplified_notice_days: int = 3
     simplified_resolve_by: str = "council"
     simplified_round_days: int = 3
-    by_kind: bool = True
+    by_kind: bool = False
 
     def is_small(self, cost: Money) -> bool:
         """Return whether a project of this cost qualifies for the simplified procedure."""

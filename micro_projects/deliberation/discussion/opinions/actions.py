@@ -151,7 +151,8 @@ def _require_in_time(by: Actor, proposal: Proposal, kind: str) -> None:
     Only a legality opinion is accepted during a council vote on the proposal, or after the council has advanced it.
     """
     open_ = rules.may_speak(proposal.state) or (kind == "legality" and proposal.state == "advanced")
-    require(open_, rules.NOT_DELIBERATING)
+    early = proposal.simplified and proposal.state == "screened_in"
+    require(open_ or early, rules.NOT_DELIBERATING)
     require(not condition_queries.interested(proposal, by.id), proposal_rules.OWN_INTEREST)
     if kind != "legality":  # the motion being voted on states the price
         require_no_vote(proposal)
@@ -184,7 +185,8 @@ def _write(by: Actor, proposal: Proposal, given: Given, now: datetime) -> Opinio
     kept = given.file_ids[: opinion_rules.MOST_FILES]
     db.session.add_all(OpinionFile(opinion_id=row.id, file_id=file) for file in kept)
     db.session.flush()
-    notifications.send([proposal.author_id], notifications.OPINION, proposal, now)
+    if proposal.state != "screened_in":  # opinions given with the screening are announced with it
+        notifications.send([proposal.author_id], notifications.OPINION, proposal, now)
     return row
 
 
