@@ -10,6 +10,7 @@ ACTS = {
     "proposal.show_similar": on_roll_or("worker"),
     "proposal.set_point": on_roll_or("worker"),
     "proposal.correct": on_roll_or("worker"),
+    "proposal.fill_in": role("worker", "officer", "district"),
     "proposal.add_photo": on_roll_or("worker"),
     "proposal.remove_photo": on_roll_or("worker"),
     "proposal.submit": on_roll_or("worker"),

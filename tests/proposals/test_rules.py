@@ -21,7 +21,6 @@ def test_a_complete_text_has_every_field() -> None:
         {"problem": ""},
         {"wish": ""},
         {"location": ""},
-        {"beneficiaries": ""},
         {"kind": "party"},
         {"estimate": ZERO},
     ):

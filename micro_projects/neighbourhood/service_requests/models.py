@@ -139,7 +139,8 @@ add_check_trigger(
     "matter",
     when="UPDATE",
     sqlite_if=(
-        "COALESCE(NEW.about_id, 0) <> COALESCE(OLD.about_id, 0) OR NEW.kind <> OLD.kind OR NEW.topic <> OLD.topic "
+        "COALESCE(NEW.about_id, 0) <> COALESCE(OLD.about_id, 0) OR NEW.kind <> OLD.kind "
+        "OR (NEW.topic <> OLD.topic AND NOT (OLD.kind = 'trouble' AND NEW.topic = 'danger')) "
         "OR NEW.reporter_id <> OLD.reporter_id OR NEW.reported_at <> OLD.reported_at "
         "OR NEW.reopened < OLD.reopened OR (OLD.returned AND NOT NEW.returned)"
     ),

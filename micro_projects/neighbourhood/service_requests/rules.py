@@ -118,6 +118,7 @@ ACTS = {
     "expire": N_("没有人转为提案，继续办理"),
     "resume": N_("提案没有办成，继续办理"),
     "build": N_("已经立项"),
+    "progress": N_("办理进展"),
 }
 """Labels for the kinds of history entry."""
 

@@ -109,9 +109,9 @@ def submit(by: Actor, proposal: Proposal, now: datetime) -> None:
     require(queries.entry_of(proposal.author_id, cycle.place_id) is not None, rules.NOT_LISTED)
     row = queries.draft(proposal.id)
     words = queries.text_of(row)
-    require(rules.complete(words, KINDS), rules.FIELDS_MISSING)
-    cap = cycle.pack.cap(words.kind)
-    require(words.estimate <= cap, rules.OVER_CAP, estimate=words.estimate, cap=cap)
+    require(rules.is_submittable(words, KINDS), rules.FIELDS_MISSING)
+    require(words.kind or not proposal.organisation, rules.KIND_NEEDED)
+    require_within_cap(cycle, words)
     missing = rules.survey_missing(proposal.organisation, words.kind, proposal.survey_answers)
     require(not missing, rules.SURVEY_NEEDED, least=rules.SURVEY_ANSWERS)
     require(proposal.similar_shown_at is not None, rules.SIMILAR_NOT_SHOWN)
@@ -231,12 +231,18 @@ def sound(proposal: Proposal, words: Text) -> Text:
     Raises `Refused` if it is incomplete, over the cost cap or lacks a required survey.
     """
     words = words.clean()
-    require(rules.complete(words, KINDS), rules.FIELDS_MISSING)
-    cap = queries.cycle_of(proposal).pack.cap(words.kind)
-    require(words.estimate <= cap, rules.OVER_CAP, estimate=words.estimate, cap=cap)
+    emptied = set(rules.list_open_fields(words)) - set(rules.list_open_fields(proposal))
+    require(rules.is_submittable(words, KINDS) and not emptied, rules.FIELDS_MISSING)
+    require_within_cap(queries.cycle_of(proposal), words)
     missing = rules.survey_missing(proposal.organisation, words.kind, proposal.survey_answers)
     require(words.kind == proposal.kind or not missing, rules.SURVEY_FOR_NEW_KIND, least=rules.SURVEY_ANSWERS)
     return words
+
+
+def require_within_cap(cycle: Cycle, words: Text | Proposal) -> None:
+    """Raise `Refused` if the estimate exceeds its category's cap or, without a category, every cap."""
+    cap = max(cycle.pack.cap(kind) for kind in KINDS if words.kind in ("", kind))
+    require(words.estimate <= cap, rules.OVER_CAP, estimate=words.estimate, cap=cap)
 
 
 def require_no_contact(words: Text) -> None:

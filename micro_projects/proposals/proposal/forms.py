@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import Any
 
 from flask_babel import gettext as _
@@ -21,9 +22,12 @@ from wtforms.validators import NumberRange, Optional
 from micro_projects.community.files.forms import UploadField
 from micro_projects.cycles.pack import KINDS
 from micro_projects.kernel.money import ZERO
+from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.spoken_money import parse_estimate
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
 from micro_projects.proposals.proposal.text_fields import NEEDED, SAID, Text
+from micro_projects.web.errors import format_refusal
 from micro_projects.web.forms import (
     Form,
     MoneyField,
@@ -39,6 +43,24 @@ from micro_projects.web.forms import (
 def yes_no(yes: Any, no: Any) -> list[SelectChoice]:
     """Return ``yes`` and ``no`` form choices with the given labels."""
     return [SelectChoice("yes", yes), SelectChoice("no", no)]
+
+
+class EstimateField(MoneyField):
+    """A money field that also accepts amounts as people say them, such as 3万5."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Create the field; templates render it like any other money field."""
+        super().__init__(*args, **kwargs)
+        self.type = "MoneyField"
+
+    def process_formdata(self, valuelist: list[str]) -> None:
+        """Parse the amount; an invalid one becomes a field error."""
+        self.data = None
+        if valuelist and str(valuelist[0]).strip():
+            try:
+                self.data = parse_estimate(str(valuelist[0]))
+            except Refused as refused:
+                raise ValueError(format_refusal(refused)) from refused
 
 
 class _Written(Form):
@@ -63,7 +85,7 @@ class WordsForm(_Written):
         choices=[SelectChoice(k, _l(v)) for k, v in KINDS.items()],
         description=_l("请人来做的是服务，买东西的是货物，要施工的是工程。拿不准就选最像的。"),
     )
-    estimate = MoneyField(
+    estimate = EstimateField(
         _l("大约要多少钱"),
         [Optional()],
         description=_l("估个大概就可以；街道会给出专业价格。"),
@@ -71,7 +93,11 @@ class WordsForm(_Written):
 
     TEXTS = tuple(SAID)
     """The names of the text fields, in order."""
-    NEEDED = NEEDED
+    NEEDED: tuple[str, ...] = NEEDED
+
+    def leave_open(self, names: Collection[str]) -> None:
+        """Stop requiring these fields, which staff will fill in."""
+        self.NEEDED = tuple(name for name in NEEDED if name not in names)
 
     def complete(self) -> bool:
         """Add an error to each empty required field (P2); return whether all are filled."""
@@ -124,7 +150,23 @@ class SecondForm(Form):
     )
 
 
-class PrepareForm(Form):
+class OpenFieldsForm(Form):
+    """Base form for the category and estimate that an author left to staff."""
+
+    kind = RadioField(
+        _l("类别"),
+        [Optional()],
+        choices=[SelectChoice(k, _l(v)) for k, v in KINDS.items()],
+        description=_l("提案人留给工作人员填写。"),
+    )
+    estimate = EstimateField(_l("估算"), [Optional()], description=_l("提案人留给工作人员填写。"))
+
+    def get_filled(self) -> dict[str, Any]:
+        """Return the values as keyword arguments for the screening actions."""
+        return {"kind": self.kind.data or "", "estimate": self.estimate.data}
+
+
+class PrepareForm(OpenFieldsForm):
     """Form for the worker's screening notes."""
 
     ground = SelectField(
@@ -138,7 +180,7 @@ class PrepareForm(Form):
     note = TextAreaField(_l("核对情况"), [required(), at_most(rules.LONGEST_TEXT)])
 
 
-class ScreenForm(Form):
+class ScreenForm(OpenFieldsForm):
     """Form for the officer's screening decision."""
 
     passed = RadioField(

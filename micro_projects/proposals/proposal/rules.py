@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT as LONGEST_TEXT
-from micro_projects.proposals.proposal.text_fields import NEEDED
+from micro_projects.proposals.proposal.text_fields import NEEDED, OPEN_TO_STAFF
 from micro_projects.proposals.proposal.text_fields import Text as Text
 
 SURVEY_ANSWERS = 50
@@ -54,7 +54,13 @@ TOO_MANY_DRAFTS = Refusal(
 FIELDS_MISSING = Refusal(
     "fields_missing",
     N_("提案还缺几项内容，没有提交。"),
-    N_("请补上标题、问题、办法、地点、受益人、类别和估算金额，再提交。"),
+    N_("请补上标题、问题、办法和地点；初审以后，类别和估算金额也不能空着。"),
+    422,
+)
+OPEN_FIELDS = Refusal(
+    "open_fields",
+    N_("提案人把类别或估算留给工作人员填写，现在还空着。"),
+    N_("请补上再作决定；不通过的也要填，申诉成立后要用到。"),
     422,
 )
 OVER_CAP = Refusal(
@@ -81,6 +87,9 @@ SURVEY_NEEDED = Refusal(
     N_("单位提出的服务类提案要附需求调查，至少%(least)d份答卷。"),
     N_("请填写回收的有效答卷数，不足的请先补做调查。"),
     422,
+)
+KIND_NEEDED = Refusal(
+    "kind_needed", N_("单位提出的提案要选类别。"), N_("请选一项；服务类还要附需求调查。"), 422
 )
 SURVEY_FOR_NEW_KIND = Refusal(
     "survey_needed",
@@ -168,6 +177,17 @@ def complete(words: Text, kinds: Iterable[str]) -> bool:
     )
 
 
+def list_open_fields(proposal: object) -> tuple[str, ...]:
+    """Return the names of the fields of a proposal or its text that staff still have to fill in."""
+    return tuple(name for name in OPEN_TO_STAFF if not getattr(proposal, name))
+
+
+def is_submittable(words: Text, kinds: Iterable[str]) -> bool:
+    """Return whether the text is complete apart from the fields that may be left to staff (P2)."""
+    written = all(getattr(words, name) for name in NEEDED if name not in OPEN_TO_STAFF)
+    return written and words.kind in {"", *kinds} and words.estimate.fen >= 0
+
+
 def survey_missing(organisation: str, kind: str, answers: int | None) -> bool:
     """Return whether a service proposed by an organisation lacks enough survey responses (P2)."""
     return bool(organisation) and kind == "service" and (answers or 0) < SURVEY_ANSWERS
@@ -190,6 +210,7 @@ def same_text(hashes: Iterable[bytes | None]) -> bool:
 
 
 BEFORE_BALLOT = ("submitted", "seconded", "screened_in", "deliberating", "deferred", "advanced")
+UNSCREENED = ("submitted", "seconded")
 DEFERRALS = ("proposal.defer", "proposal.defer_again")
 UNDER_WAY = ("screened_in", "deliberating", "advanced")
 """States that a repeat round can still take up, and that cannot be carried over."""

@@ -60,7 +60,7 @@ class Text:
         Said(N_("希望怎么办"), N_("尽量具体：装什么，装多少，做几次。"), LONGEST_TEXT, prose=True, own=True),
     ]
     location: Annotated[str, Said(N_("地点"))]
-    beneficiaries: Annotated[str, Said(N_("哪些人受益"), own=True)]
+    beneficiaries: Annotated[str, Said(N_("哪些人受益"), needed=False, own=True)]
     kind: str
     estimate: Money
     # Add new fields below with an empty default, so that existing versions keep their hash.
@@ -105,4 +105,6 @@ SAID: dict[str, Said] = {
 """The specifications of the text fields, by name and in order."""
 LATER = frozenset(one.name for one in fields(Text) if one.default == "")
 NEEDED = (*(name for name, about in SAID.items() if about.needed), "kind", "estimate")
-"""The fields required for submission."""
+"""The fields of a complete text."""
+OPEN_TO_STAFF = ("kind", "estimate")
+"""The needed fields that an author may leave for staff to fill in at screening."""

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.cycles.pack import KINDS
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require
+from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.actions import add_version, sound
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import require_author
@@ -29,8 +34,29 @@ def correct(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
     require(words != old, rules.UNCHANGED)
     if proposal.seconds:
         seconded = version_queries.first_seconded(proposal.id).words
+        seconded = replace(seconded, kind=old.kind, estimate=old.estimate)  # staff may have filled them in
         require(rules.only_typing(seconded, words), rules.MORE_THAN_TYPING, most=rules.MOST)
     add_version(proposal, words, proposal.author_id, now)
     journal.write_audit_entry(
         by, "proposal.correct", proposal.ref, now, on_behalf_of=behalf, version=proposal.version
     )
+
+
+def fill_open_fields(
+    by: Actor, proposal: Proposal, now: datetime, *, kind: str = "", estimate: Money | None = None
+) -> None:
+    """Store the category or estimate that the author left to staff as a new version. Other values are ignored."""
+    permit(by, "proposal.fill_in", proposal.place_id, proposal.path)
+    kind, estimate = proposal.kind or kind or "", proposal.estimate or estimate or ZERO
+    if (kind, estimate) == (proposal.kind, proposal.estimate):
+        return
+    require(proposal.state in rules.STATES, WRONG_STATE)
+    words = replace(queries.version(proposal.id, proposal.version).words, kind=kind, estimate=estimate)
+    require(proposal_rules.is_submittable(words, KINDS), proposal_rules.OPEN_FIELDS)
+    add_version(proposal, words, by.id, now)
+    journal.write_audit_entry(by, "proposal.fill_in", proposal.ref, now, version=proposal.version)
+
+
+def require_filled(proposal: Proposal) -> None:
+    """Raise `Refused` (422) while the proposal lacks a category or an estimate."""
+    require(not proposal_rules.list_open_fields(proposal), proposal_rules.OPEN_FIELDS)

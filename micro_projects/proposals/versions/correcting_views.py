@@ -26,6 +26,7 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 def correcting(code: str) -> Any:
     """Show the correction form, prefilled with the current text."""
     sheet, form = page_queries.load_proposal_page(code), WordsForm(formdata=None)
+    form.leave_open(proposal_rules.list_open_fields(sheet.proposal))
     fill_from(form, queries.text_of(require_found(sheet.version, proposal_rules.NO_PROPOSAL)))
     return _page(form, code)
 
@@ -35,6 +36,7 @@ def correcting(code: str) -> Any:
 def correct(code: str) -> Any:
     """Save a correction to a submitted proposal."""
     form = WordsForm()
+    form.leave_open(proposal_rules.list_open_fields(queries.by_code(code)))
     if not form.validate() or not form.complete():
         return _page(form, code), 422
 
