@@ -84,7 +84,7 @@ class ProposalVersion(HasText, Base):
     """An immutable version (版本) of a proposal's text."""
 
     __tablename__ = "proposal_version"
-    __table_args__ = (CheckConstraint("estimate > 0", name="estimate"),)
+    __table_args__ = (CheckConstraint("estimate >= 0", name="estimate"),)
 
     proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"), primary_key=True)
     number: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)

@@ -11,9 +11,11 @@ from micro_projects.disclosure.periods.queries import seems_over
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals.proposal import disclosure_actions, notifications, queries, rules
+from micro_projects.proposals.proposal.actions import require_within_cap
 from micro_projects.proposals.proposal.grounds import NEGATIVE_LIST
 from micro_projects.proposals.proposal.models import Proposal, Screening, ScreeningAppeal
 from micro_projects.proposals.proposal.moving import (
@@ -22,14 +24,27 @@ from micro_projects.proposals.proposal.moving import (
     transition_proposal,
     who_decides,
 )
+from micro_projects.proposals.versions.actions import fill_open_fields, require_filled
 from micro_projects.web.access import permit
 
 
-def prepare_screening(by: Actor, proposal: Proposal, ground: str | None, note: str, now: datetime) -> None:
+def prepare_screening(
+    by: Actor,
+    proposal: Proposal,
+    ground: str | None,
+    note: str,
+    now: datetime,
+    *,
+    kind: str = "",
+    estimate: Money | None = None,
+) -> None:
     """Save a worker's screening notes and the ground from the negative list that may apply."""
     permit(by, "proposal.prepare_screening", proposal.place_id, proposal.path)
     require(proposal.state == "seconded", WRONG_STATE)
     require(not ground or ground in NEGATIVE_LIST, rules.GROUND_NEEDED)
+    fill_open_fields(by, proposal, now, kind=kind, estimate=estimate)
+    if not ground:
+        require_within_cap(queries.cycle_of(proposal), proposal)
     row = queries.screening(proposal.id) or _new(proposal)
     row.prepared_by, row.prepared_ground, row.prepared_note = by.id, ground or None, note
     db.session.flush()
@@ -37,7 +52,15 @@ def prepare_screening(by: Actor, proposal: Proposal, ground: str | None, note: s
 
 
 def screen(
-    by: Actor, proposal: Proposal, passed: bool, ground: str | None, reason: str, now: datetime
+    by: Actor,
+    proposal: Proposal,
+    passed: bool,
+    ground: str | None,
+    reason: str,
+    now: datetime,
+    *,
+    kind: str = "",
+    estimate: Money | None = None,
 ) -> None:
     """Record the screening decision and notify the author (P4).
 
@@ -50,6 +73,10 @@ def screen(
     require_no_interest(by, proposal)
     require(passed or ground in NEGATIVE_LIST, rules.GROUND_NEEDED)
     require(reason.strip(), rules.REASON_NEEDED)
+    fill_open_fields(by, proposal, now, kind=kind, estimate=estimate)
+    require_filled(proposal)
+    if passed:
+        require_within_cap(cycle, proposal)
     row = queries.screening(proposal.id) or _new(proposal)
     row.decided_by, row.decided_at, row.passed = by.id, now, passed
     row.ground, row.reason = (None if passed else ground), reason

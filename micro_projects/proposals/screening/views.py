@@ -44,7 +44,9 @@ def prepare(code: str) -> Any:
     def do(at: datetime) -> None:
         """Save the screening notes unless the text changed since the page was loaded."""
         require_unchanged(proposal.version)
-        screening_actions.prepare_screening(get_actor(), proposal, form.ground.data, form.note.data, at)
+        screening_actions.prepare_screening(
+            get_actor(), proposal, form.ground.data, form.note.data, at, **form.get_filled()
+        )
 
     return handle_form(
         form,
@@ -64,7 +66,9 @@ def screen(code: str) -> Any:
         """Record the screening decision unless the text changed since the page was loaded."""
         require_unchanged(proposal.version)
         passed = form.passed.data == "yes"
-        screening_actions.screen(get_actor(), proposal, passed, form.ground.data, form.reason.data, at)
+        screening_actions.screen(
+            get_actor(), proposal, passed, form.ground.data, form.reason.data, at, **form.get_filled()
+        )
 
     return handle_form(
         form,

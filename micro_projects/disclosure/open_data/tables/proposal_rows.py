@@ -70,7 +70,7 @@ def _text(told: Disclosure, row: Row) -> Row:
     return {
         name: text.get(name) for name in ("title", "kind", "location", "problem", "wish", "beneficiaries")
     } | {
-        "estimate_cny": yuan(text.get("estimate")),
+        "estimate_cny": yuan(text.get("estimate") or None),
         "version": row.get("version"),
         "text_hash": row.get("text_hash"),
     }

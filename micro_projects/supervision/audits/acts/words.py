@@ -146,6 +146,7 @@ WORDS = talking_acts.WORDS | {
     "payment.release": N_("拨付"),
     "payment.return": N_("退回请款"),
     "payment.verify": N_("核对请款"),
+    "proposal.fill_in": N_("补填提案的类别或估算"),
     "proposal.correct": N_("初审以前改正提案的文字"),
     "proposal.remove_photo": N_("删除提案的照片"),
     "people.close_account": N_("注销自己的账号"),
