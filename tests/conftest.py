@@ -357,11 +357,13 @@ def app(
 ) -> Iterator[Flask]:
     """The complete Flask application in testing mode, so unexpected errors propagate to the test."""
     from micro_projects.extensions import db
+    from micro_projects.web import sole_community
 
     served = "listening" in request.fixturenames  # the port becomes part of its settings
     made = application.new(settings, clock) if served else application.moved(settings, clock)
     if not served:
         Stand.current = Stand(made, clock, databases, monkeypatch)
+    made.extensions[sole_community.KEY] = sole_community.IN_DISTRICT  # keeps query counts steady
     made.testing = True
     made.test_client_class = Client
     yield made

@@ -13,6 +13,7 @@ from micro_projects.kernel.hooks import Event, Hook, KindHook
 
 if TYPE_CHECKING:
     from micro_projects.web.preview import WouldPublish
+    from micro_projects.web.sole_community import SoleCommunity
 
 
 @KindHook
@@ -33,3 +34,8 @@ def render_disclosure_preview(
 @Event
 def backup_restored(backup_time: datetime, now: datetime, /) -> None:
     """A backup was restored, so everything that happened after `backup_time` is lost."""
+
+
+@Hook
+def find_sole_community() -> SoleCommunity | None:
+    """Return whether the installation serves one community without a district; None before setup."""

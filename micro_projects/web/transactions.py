@@ -13,6 +13,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.clock import read_unmoved_time
 from micro_projects.kernel.clock_jump import Steady
 from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.web import sole_community
 from micro_projects.web.context import now
 from micro_projects.web.idempotency import PAGE, WORDS, require_new
 
@@ -39,6 +40,7 @@ def begin_write(*, shared: bool = False, once: str = "") -> Iterator[datetime]:
     with write_transaction(db.session(), shared=shared):
         at = now()
         require(measure_clock_jump(current_app) is None, CLOCK_LEAPT)
+        sole_community.load()
         if once:
             require_new(once, at)
         yield at

@@ -2,11 +2,12 @@
 
 from datetime import date, datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, true
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.extensions import Base
+from micro_projects.kernel.money import Money
 
 
 class Place(Base):
@@ -26,6 +27,17 @@ class Place(Base):
     path: Mapped[str] = mapped_column(unique=True)
     address: Mapped[str] = mapped_column(default="")
     phone: Mapped[str] = mapped_column(default="")
+    unused_features: Mapped[str] = mapped_column(default="", server_default="")
+    """Space-separated keys of `features.FEATURES` that stay out of a community's menus."""
+    needs_id_number: Mapped[bool] = mapped_column(default=True, server_default=true())
+    """If false, an invitation code or staff approval admits a resident."""
+    preset: Mapped[str] = mapped_column(default="", server_default="")
+    """The preset chosen in the setup wizard; the first cycle's rules start from it and `first_budget`."""
+    first_budget: Mapped[Money | None] = mapped_column(default=None)
+
+    def uses(self, feature: str) -> bool:
+        """Return whether a feature belongs in this community's menus."""
+        return feature not in self.unused_features.split()
 
 
 class PlaceMap(Base):

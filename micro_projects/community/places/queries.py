@@ -22,6 +22,7 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.kernel.text import told_apart
+from micro_projects.web import sole_community
 from micro_projects.web.formatting import ZONE
 
 NO_PLACE = Refusal("no_place", N_("没有这个辖区。"), N_("请从首页选择您的社区。"), 404)
@@ -93,6 +94,21 @@ def named(typed: str, level: str = "community") -> Place:
 def district() -> Place | None:
     """Return the district (the root area), or None before initial setup."""
     return db.session.scalars(select(Place).where(Place.parent_id.is_(None)).limit(1)).first()
+
+
+def find_sole_community() -> sole_community.SoleCommunity | None:
+    """Return whether the root area is a community; None before setup."""
+    root = db.session.execute(select(Place.level, Place.code).where(Place.parent_id.is_(None))).first()
+    if root is None:
+        return None
+    if root.level != "community":
+        return sole_community.IN_DISTRICT
+    return sole_community.SoleCommunity(root.code, place(root.code).preset == "standalone")
+
+
+def get_sole_community_code() -> str:
+    """Return the code of a community that runs without a district, or "". Runs no query."""
+    return sole_community.get().code
 
 
 def communities(path: str = "") -> Sequence[Place]:

@@ -33,7 +33,7 @@ class Contract(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"), index=True)
-    award_id: Mapped[int] = mapped_column(ForeignKey("award.id"), unique=True)
+    award_id: Mapped[int | None] = mapped_column(ForeignKey("award.id"), unique=True)
     number: Mapped[str]
     amount: Mapped[Money]
     advance: Mapped[Money]
@@ -127,7 +127,9 @@ add_check_trigger(
     when="INSERT",
     sqlite_if=(
         "NOT EXISTS (SELECT 1 FROM award a WHERE a.id = NEW.award_id AND a.project_id = NEW.project_id "
-        "AND a.contractor_id = NEW.contractor_id AND a.cancelled_at IS NULL AND a.amount >= NEW.amount)"
+        "AND a.contractor_id = NEW.contractor_id AND a.cancelled_at IS NULL AND a.amount >= NEW.amount) "
+        "AND NOT EXISTS (SELECT 1 FROM imported_project i WHERE i.project_id = NEW.project_id "
+        "AND NEW.award_id IS NULL AND i.contracted = NEW.amount)"
     ),
 )
 enforce_transitions("variation", VARIATION)

@@ -14,6 +14,10 @@ MACHINE = Machine(
     (
         # The scheduler funds urgent projects once their notice period ends.
         step("approved", "fund", "funded", f"officer district {CLOCK}", "X1"),
+        # An imported project continues from the stage that it had reached elsewhere.
+        step("approved", "import_funded", "funded", "officer finance", "X1"),
+        step("approved", "import_contracted", "contracted", "officer finance", "X1"),
+        step("approved", "import_executing", "executing", "officer finance", "X1"),
         step("funded", "procure", "procuring", "officer", "X3"),
         step("procuring", "contract", "contracted", "officer", "X4"),
         step("contracted", "start", "executing", "officer worker", "X5"),

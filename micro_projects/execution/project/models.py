@@ -23,8 +23,9 @@ class Project(IsSubject, HasState, Base):
     )
     KIND = "project"
 
-    proposal_id: Mapped[int] = mapped_column(ForeignKey("proposal.id"), unique=True)
-    author_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    proposal_id: Mapped[int | None] = mapped_column(ForeignKey("proposal.id"), unique=True)
+    """None, like the author, for a project imported from an office's ledger."""
+    author_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     title: Mapped[str]
     kind: Mapped[str]
     """`service`, `goods` or `works`."""
@@ -39,6 +40,11 @@ class Project(IsSubject, HasState, Base):
     in_use_on: Mapped[date | None]
     retention_until: Mapped[date | None]
     """The first day on which the retention may be released (X11)."""
+
+    @property
+    def is_imported(self) -> bool:
+        """Whether the project began elsewhere, so that its earlier steps were not disclosed here."""
+        return self.proposal_id is None
 
 
 class Wait(Base):
@@ -82,7 +88,8 @@ add_check_trigger(
     "project_resolved",
     "project",
     when="UPDATE",
-    sqlite_if="NEW.approved <> OLD.approved OR NEW.cap <> OLD.cap OR NEW.proposal_id <> OLD.proposal_id",
+    sqlite_if="NEW.approved <> OLD.approved OR NEW.cap <> OLD.cap "
+    "OR COALESCE(NEW.proposal_id, 0) <> COALESCE(OLD.proposal_id, 0)",
 )
 
 # Invariant 2: a contract needs the latest E1 notice to have taken effect, and settlement the latest E3.
@@ -177,4 +184,20 @@ add_check_trigger(
         "THEN r.withheld ELSE r.amount - r.withheld END AND (r.kind IN ('retention','mending')) = "
         "((SELECT kind FROM ledger_account WHERE id = NEW.debit_id) = 'retention'))"
     ),
+)
+# Only a confirmed import may start at a later stage or have opening balances.
+_NOT_IMPORTED = "NOT EXISTS (SELECT 1 FROM imported_project i WHERE i.project_id = NEW.{column})"
+add_check_trigger(
+    "project_imported",
+    "project",
+    when="UPDATE",
+    columns="state",
+    sqlite_if="OLD.state = 'approved' AND NEW.state IN ('contracted', 'executing') AND "
+    + _NOT_IMPORTED.format(column="id"),
+)
+add_check_trigger(
+    "posting_opening",
+    "posting",
+    when="INSERT",
+    sqlite_if="NEW.act = 'opening' AND " + _NOT_IMPORTED.format(column="subject_id"),
 )

@@ -1,0 +1,1 @@
+"""Admission without ID numbers: invitation codes, or approval by staff."""

@@ -1,0 +1,1 @@
+"""Projects imported from an office's own ledger (台账), and how running ones continue here."""

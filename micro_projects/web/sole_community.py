@@ -1,0 +1,38 @@
+"""Whether this installation serves one community without a district. It never changes, so each process caches it."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from flask import current_app, has_app_context
+
+from micro_projects.web import hookspecs
+
+KEY = "sole_community"
+
+
+class SoleCommunity(NamedTuple):
+    """The community at the root of the area tree. In a district, `code` is empty."""
+
+    code: str = ""
+    standalone: bool = False
+    """Whether the council's own appointees take approvals and appeals."""
+
+
+IN_DISTRICT = SoleCommunity()
+
+
+def load() -> None:
+    """Fill the cache if setup is done. Runs before requests, write transactions and `doctor`."""
+    if KEY not in current_app.extensions and (found := hookspecs.find_sole_community()) is not None:
+        current_app.extensions[KEY] = found
+
+
+def forget() -> None:
+    """Empty the cache, so that the next `load` reads the database."""
+    current_app.extensions.pop(KEY, None)
+
+
+def get() -> SoleCommunity:
+    """Return the cached value, without a query."""
+    return current_app.extensions.get(KEY, IN_DISTRICT) if has_app_context() else IN_DISTRICT
