@@ -45,11 +45,14 @@ class Acceptance(Base):
     confirmed_by: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
     confirmed_at: Mapped[datetime | None]
     maintainer: Mapped[str | None]
-    """The organisation that maintains the finished work (管养单位)."""
+    """The organisation that maintains the finished work (管养单位), or the custodian of goods; empty for a service."""
     signed_by: Mapped[str | None]
     """The person who signed the handover for the maintainer."""
     signed_on: Mapped[date | None]
     in_use_on: Mapped[date | None]
+    participants_asked: Mapped[int | None] = mapped_column(default=None)
+    """For a service: how many participants gave feedback."""
+    participants_satisfied: Mapped[int | None] = mapped_column(default=None)
 
     @classmethod
     def did_not_pass(cls) -> ColumnElement[bool]:

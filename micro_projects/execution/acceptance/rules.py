@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
+from micro_projects.execution.project.machine import PROVIDER
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.state_machine import Machine, step
 
@@ -57,7 +58,7 @@ ITEM = Machine(
         # A fault may be found in an item that has already passed.
         step("passed", "fail", "failed", "supervisor officer", "X8"),
         step("not_applicable", "fail", "failed", "supervisor officer", "X8"),
-        step("failed", "answer", "answered", "contractor", "X8"),
+        step("failed", "answer", "answered", PROVIDER, "X8"),
         step("answered", "pass", "passed", "supervisor", "X8"),
         step("answered", "fail", "failed", "supervisor officer", "X8"),
     ),

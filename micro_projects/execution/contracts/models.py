@@ -26,7 +26,7 @@ class Contract(Base):
             postgresql_where=text("ended_at IS NULL"),
         ),
         CheckConstraint("amount > 0 AND advance >= 0 AND advance <= amount", name="amount"),
-        CheckConstraint("ends_on > starts_on", name="dates"),
+        CheckConstraint("ends_on >= starts_on", name="dates"),
         CheckConstraint("penalty >= 0 AND penalty <= penalty_most", name="penalty"),
     )
 
@@ -34,6 +34,7 @@ class Contract(Base):
     project_id: Mapped[int] = mapped_column(ForeignKey("project.id"), index=True)
     contractor_id: Mapped[int] = mapped_column(ForeignKey("contractor.id"), index=True)
     award_id: Mapped[int | None] = mapped_column(ForeignKey("award.id"), unique=True)
+    """None if imported, and for a small purchase, whose `amount` is the most that may be reimbursed."""
     number: Mapped[str]
     amount: Mapped[Money]
     advance: Mapped[Money]
@@ -128,6 +129,7 @@ add_check_trigger(
     sqlite_if=(
         "NOT EXISTS (SELECT 1 FROM award a WHERE a.id = NEW.award_id AND a.project_id = NEW.project_id "
         "AND a.contractor_id = NEW.contractor_id AND a.cancelled_at IS NULL AND a.amount >= NEW.amount) "
+        "AND NOT EXISTS (SELECT 1 FROM project p WHERE p.id = NEW.project_id AND p.purchase <> '') "
         "AND NOT EXISTS (SELECT 1 FROM imported_project i WHERE i.project_id = NEW.project_id "
         "AND NEW.award_id IS NULL AND i.contracted = NEW.amount)"
     ),

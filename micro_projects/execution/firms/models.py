@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, case, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, case, false, text
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
@@ -30,6 +30,10 @@ class Contractor(Base):
     holders: Mapped[bytes | None]
     """Shareholders with 25% or more, one per line, encrypted with the representative's data key."""
     registered_at: Mapped[datetime]
+    kind: Mapped[str] = mapped_column(default="company", server_default="company")
+    """A key of `rules.KINDS`. A `staff` row is the payee of reimbursements and is not listed in the register."""
+    on_paper: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether staff may enter its paper documents on its behalf."""
 
 
 class FirmMark(Base):

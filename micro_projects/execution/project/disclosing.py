@@ -78,6 +78,7 @@ TOLD_BY = {
     "fund": "money.commit",
     "procure": "project.invite",
     "contract": "money.contract",
+    "purchase": "money.contract",
     "start": "project.start",
     "suspend": "project.suspend",
     "resume": "project.resume",

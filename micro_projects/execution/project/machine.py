@@ -5,6 +5,8 @@ from __future__ import annotations
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.state_machine import CLOCK, Machine, step
 
+PROVIDER = "contractor worker officer"
+"""Who takes a provider's steps: its representative, staff entering its papers, or staff who made the purchase."""
 _STOPPABLE = ("funded", "procuring", "contracted", "executing", "suspended", "acceptance", "rectifying")
 _OBJECTABLE = ("accepted", "settling")
 """A timely written objection may turn up after the final account has been drafted."""
@@ -20,11 +22,12 @@ MACHINE = Machine(
         step("approved", "import_executing", "executing", "officer finance", "X1"),
         step("funded", "procure", "procuring", "officer", "X3"),
         step("procuring", "contract", "contracted", "officer", "X4"),
+        step("funded", "purchase", "contracted", "worker", "X3"),
         step("contracted", "start", "executing", "officer worker", "X5"),
         step("executing", "suspend", "suspended", "officer", "X5"),
         step("suspended", "resume", "executing", "officer", "X5"),
         *(step(state, "replace", "procuring", "finance", "X3") for state in ("executing", "suspended")),
-        step("executing", "request_acceptance", "acceptance", "contractor", "X8"),
+        step("executing", "request_acceptance", "acceptance", PROVIDER, "X8"),
         step("acceptance", "rectify", "rectifying", "supervisor officer", "X8"),
         # The last failed item was rectified and passed reinspection.
         step("rectifying", "rectified", "acceptance", "supervisor", "X8"),
@@ -87,10 +90,10 @@ assert MACHINE.states == set(STATES) == set(TONES)
 MILESTONE = Machine(
     "milestone",
     (
-        step("planned", "deliver", "delivered", "contractor", "X5"),
+        step("planned", "deliver", "delivered", PROVIDER, "X5"),
         step("delivered", "inspect", "inspected", "supervisor", "X5"),
         step("delivered", "return", "planned", "supervisor", "X5"),
-        step("inspected", "verify", "verified", "worker", "X5"),
+        step("inspected", "verify", "verified", "worker officer", "X5"),
         step("inspected", "return", "planned", "worker", "X5"),
         *(step(s, "drop", "dropped", "officer finance", "X3") for s in ("planned", "delivered", "inspected")),
     ),
@@ -108,8 +111,8 @@ assert MILESTONE.states == set(MILESTONE_STATES)
 PAYMENT = Machine(
     "payment",
     (
-        step("requested", "verify", "verified", "supervisor worker", "X7"),
-        step("requested", "return", "returned", "supervisor worker finance", "X7"),
+        step("requested", "verify", "verified", "supervisor worker officer", "X7"),
+        step("requested", "return", "returned", "supervisor worker officer finance", "X7"),
         step("verified", "release", "released", "finance", "X7"),
         step("verified", "return", "returned", "finance", "X7"),
         step("released", "reverse", "reversed", "finance officer", "X7"),

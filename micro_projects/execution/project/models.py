@@ -40,6 +40,17 @@ class Project(IsSubject, HasState, Base):
     in_use_on: Mapped[date | None]
     retention_until: Mapped[date | None]
     """The first day on which the retention may be released (X11)."""
+    by_kind: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether its cycle's rules adapt the paperwork to services and goods."""
+    purchase: Mapped[str] = mapped_column(default="", server_default="")
+    """`shop` or `self_run` if staff paid and are reimbursed against receipts; otherwise empty."""
+    planned_on: Mapped[date | None] = mapped_column(default=None)
+    """The announced day of a self-run activity or a shop's delivery."""
+
+    @property
+    def paperwork(self) -> str:
+        """The kind whose records, checklists and wording apply. Older rules treat every project as works."""
+        return self.kind if self.by_kind else "works"
 
     @property
     def is_imported(self) -> bool:
@@ -101,6 +112,16 @@ for source, target, kind in (("procuring", "contracted", "E1"), ("accepted", "se
         columns="state",
         sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND " + not_let_go(kind),
     )
+# Only a small purchase gets a contract without an award notice, and a project cannot become one later.
+add_check_trigger(
+    "project_purchase",
+    "project",
+    when="UPDATE",
+    sqlite_if=(
+        "(OLD.state = 'funded' AND NEW.state = 'contracted' AND NEW.purchase = '') OR (NEW.purchase <> OLD.purchase "
+        "AND (OLD.state <> 'funded' OR NOT OLD.by_kind OR OLD.kind = 'works'))"
+    ),
+)
 # X4: the current contract's milestone weights must total 100.
 add_check_trigger(
     "project_weights",
@@ -113,14 +134,16 @@ add_check_trigger(
         "WHERE c.project_id = NEW.id AND c.ended_at IS NULL) <> 100"
     ),
 )
-# X5, X8: acceptance requires every milestone of the current contract to be verified.
+# X5, X8: acceptance requires every milestone of the current contract to be verified. A small purchase is verified
+# during acceptance.
 add_check_trigger(
     "project_all_verified",
     "project",
     when="UPDATE",
     columns="state",
     sqlite_if=(
-        "NEW.state = 'acceptance' AND OLD.state = 'executing' AND EXISTS (SELECT 1 "
+        "((NEW.purchase = '' AND NEW.state = 'acceptance' AND OLD.state = 'executing') "
+        "OR (NEW.purchase <> '' AND NEW.state = 'accepted')) AND EXISTS (SELECT 1 "
         "FROM milestone m JOIN contract c ON c.id = m.contract_id "
         "WHERE c.project_id = NEW.id AND c.ended_at IS NULL AND m.state <> 'verified')"
     ),

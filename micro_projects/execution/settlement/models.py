@@ -225,7 +225,7 @@ add_check_trigger(
     "settlement_draft",
     when="UPDATE",
     sqlite_if=(
-        "OLD.state IN ('agreed','unanswered','decided') OR NEW.project_id <> OLD.project_id "
+        "OLD.state IN ('agreed','unanswered','decided','reimbursed') OR NEW.project_id <> OLD.project_id "
         "OR NEW.contract_id <> OLD.contract_id"
     ),
 )
@@ -262,7 +262,7 @@ add_check_trigger(
     when="INSERT",
     sqlite_if=(
         "NOT EXISTS (SELECT 1 FROM settlement_draft d WHERE d.project_id = NEW.project_id "
-        "AND d.state IN ('agreed','unanswered','decided'))"
+        "AND d.state IN ('agreed','unanswered','decided','reimbursed'))"
     ),
 )
 # The penalty may not exceed the contract's cap.

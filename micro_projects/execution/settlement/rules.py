@@ -8,6 +8,7 @@ from datetime import date, datetime
 from fractions import Fraction
 from typing import NamedTuple
 
+from micro_projects.execution.project.machine import PROVIDER
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.state_machine import Machine, step
@@ -71,17 +72,19 @@ def last_part(contract: Money, daily: int, most: int) -> Money:
 DRAFT = Machine(
     "settlement_draft",
     (
-        step("drafted", "agree", "agreed", "contractor", "X9"),
-        step("drafted", "dispute", "disputed", "contractor", "X9"),
+        step("drafted", "agree", "agreed", PROVIDER, "X9"),
+        step("drafted", "dispute", "disputed", PROVIDER, "X9"),
         # Silence is not agreement: finance records the lack of a response and settles by the draft.
         step("drafted", "stand", "unanswered", "finance", "X9"),
+        # A small purchase has no contractor to review the draft.
+        step("drafted", "reimburse", "reimbursed", "finance", "X9"),
         step("disputed", "answer", "answered", "officer district", "X9"),
-        step("answered", "agree", "agreed", "contractor", "X9"),
-        step("answered", "insist", "insisted", "contractor", "X9"),
+        step("answered", "agree", "agreed", PROVIDER, "X9"),
+        step("answered", "insist", "insisted", PROVIDER, "X9"),
         step("answered", "stand", "unanswered", "finance", "X9"),
         step("insisted", "decide", "decided", "officer district", "X9"),
     ),
-    finals=("agreed", "unanswered", "decided"),
+    finals=("agreed", "unanswered", "decided", "reimbursed"),
 )
 DRAFT_STATES = {
     "drafted": N_("等承接单位核对"),
@@ -89,6 +92,7 @@ DRAFT_STATES = {
     "disputed": N_("承接单位有不同意见，等街道答复"),
     "answered": N_("街道已答复，等承接单位表态"),
     "insisted": N_("承接单位不接受答复，等未经手的人裁定"),
+    "reimbursed": N_("不适用：凭票报销，没有承接单位"),
     "decided": N_("已经裁定"),
     "unanswered": N_("承接单位逾期没有回复"),
 }

@@ -8,6 +8,7 @@ from datetime import date, datetime
 from micro_projects.community.files import queries as files
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
+from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
@@ -27,6 +28,7 @@ RECORDED = {
     "none": N_("提案%(code)s《%(title)s》第%(version)d版不涉及场地，不用书面同意，理由附后。"),
     "maintainer": N_("提案%(code)s《%(title)s》第%(version)d版建成后有单位管养，承诺的每年费用%(cost)s。"),
 }
+NO_MAINTAINER = N_("提案%(code)s《%(title)s》第%(version)d版不需要管养承诺，理由附后。")
 TAKEN_BACK = {
     "consent": N_("提案%(code)s《%(title)s》的场地书面同意已经收回；重新取得以前不能列入投票。"),
     "maintainer": N_("提案%(code)s《%(title)s》的管养承诺已经收回；重新取得以前不能列入投票。"),
@@ -57,6 +59,13 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
     permit(by, "proposal.condition", proposal.place_id, proposal.path)
     require(proposal.state in condition_rules.OPEN, condition_rules.CONDITIONS_FIXED)
     _require_whole(given, now)
+    if given.party == "none":
+        assert proposal.cycle_id is not None
+        by_kind = cycles.by_id(proposal.cycle_id).pack.by_kind
+        require(
+            condition_rules.may_not_apply(given.kind, proposal.kind, by_kind),
+            condition_rules.MAINTAINER_APPLIES,
+        )
     row = WrittenPromise(
         proposal_id=proposal.id,
         version=proposal.version,
@@ -78,10 +87,20 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
     db.session.flush()
     journal.write_audit_entry(by, "proposal.condition", proposal.ref, now, kind=row.kind, version=row.version)
     msgid = RECORDED["none" if row.party == "none" else row.kind]
-    cost = {"cost": row.yearly_cost} if row.kind == "maintainer" else {}
+    if (row.kind, row.party) == ("maintainer", "none"):
+        msgid = NO_MAINTAINER
+    cost = {} if row.yearly_cost is None else {"cost": row.yearly_cost}
     named = {"code": proposal.code, "title": proposal.title, "version": row.version, **cost}
     _disclose(proposal, row, Sentence(msgid, named), now, row.conditions)
     return row
+
+
+def record_not_applicable(
+    by: Actor, proposal: Proposal, condition: str, reason: str, now: datetime
+) -> WrittenPromise:
+    """Publish, with the reason, that the site consent or the maintenance commitment does not apply."""
+    label = condition_rules.PARTIES["none"]
+    return record_promise(by, proposal, Promise(condition, "none", label, reason, site=label), now)
 
 
 def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason: str, now: datetime) -> None:
@@ -112,12 +131,11 @@ def _require_whole(given: Promise, now: datetime) -> None:
     """Raise `Refused` unless the consent or commitment has every detail that its kind requires."""
     require(given.kind in condition_rules.WRITTEN, condition_rules.NO_CONDITION)
     nobody = given.party == "none"
-    allowed = given.party in condition_rules.PARTIES and not (nobody and given.kind == "maintainer")
-    require(allowed, condition_rules.NO_CONDITION)
+    require(given.party in condition_rules.PARTIES, condition_rules.NO_CONDITION)
     require(clean_line(given.who), rules.REASON_NEEDED)
     if given.kind == "consent":
         require(clean_line(given.site), condition_rules.SITE_NEEDED)
-    else:
+    elif not nobody:
         costed = given.yearly_cost is not None and given.yearly_cost.fen >= 0
         require(costed and given.starts_on is not None, condition_rules.COST_NEEDED)
     if nobody:

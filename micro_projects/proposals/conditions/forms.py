@@ -173,3 +173,11 @@ class TakeBackForm(Form):
     reason = TextAreaField(
         _l("收回原因"), [required(), at_most(1000)], description=_l("照对方的书面说明写，会公开。")
     )
+
+
+class NotApplicableForm(Form):
+    """Form for the reason a condition does not apply."""
+
+    reason = TextAreaField(
+        _l("不适用的理由"), [required(), at_most(1000), reject_personal_numbers], description=_l("会公开。")
+    )

@@ -80,6 +80,7 @@ class WrittenPromise(Base):
         CheckConstraint("party IN ('committee','manager','public','other','none')", name="party"),
         CheckConstraint(
             "(kind = 'consent' AND site <> '' AND yearly_cost IS NULL AND starts_on IS NULL) OR "
+            "(kind = 'maintainer' AND party = 'none' AND conditions <> '') OR "
             "(kind = 'maintainer' AND party <> 'none' AND yearly_cost IS NOT NULL AND yearly_cost >= 0 "
             "AND starts_on IS NOT NULL)",
             name="kind",
@@ -107,7 +108,7 @@ class WrittenPromise(Base):
     """The signer's name; not public."""
     signed_on: Mapped[date | None]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
-    """The signed document; not public. None only if no site is involved."""
+    """The signed document; not public. None only if the condition does not apply."""
     by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     at: Mapped[datetime] = mapped_column()
     withdrawn_at: Mapped[datetime | None] = mapped_column()

@@ -126,7 +126,7 @@ def promise(proposal_id: int, kind: str) -> WrittenPromise | None:
 def maintainer(proposal_id: int) -> str:
     """Return the name in the newest unrevoked maintenance commitment, or an empty string."""
     rows = (r for r in promises(proposal_id) if r.kind == "maintainer" and r.withdrawn_at is None)
-    return next((or_blank(row.who_told) for row in rows), "")
+    return next(("" if row.party == "none" else or_blank(row.who_told) for row in rows), "")
 
 
 def interested(proposal: Proposal, person_id: int) -> bool:

@@ -120,5 +120,5 @@ def standing(row: Row) -> Standing:
         hearing=row.note if risk else "",
         needs_hearing=row.worst >= HIGH,
         withdrawn=bool(row.gone),
-        yearly_cost=Money(row.amount) if row.kind == "maintainer" else None,
+        yearly_cost=Money(row.amount) if row.kind == "maintainer" and row.amount != NONE else None,
     )

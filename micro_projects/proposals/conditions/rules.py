@@ -63,9 +63,16 @@ PARTIES = {
     "manager": N_("物业服务企业"),
     "public": N_("政府部门或公共机构"),
     "other": N_("其他权利人"),
-    "none": N_("不涉及场地"),
+    "none": N_("不适用"),
 }
-"""Who can consent or maintain. ``none`` is only for a consent, when no site is involved."""
+"""Who can consent or maintain. ``none`` means that the condition does not apply."""
+USUAL_REASONS = {
+    ("consent", "service"): N_("在社区自己的场地开展，不占用别人的场地。"),
+    ("consent", "goods"): N_("物品放在社区自己的场地，不需要安装。"),
+    ("maintainer", "service"): N_("服务结束后没有需要管养的设施。"),
+    ("maintainer", "goods"): N_("不需要日常养护；验收时登记保管单位。"),
+}
+"""Suggested reasons why a condition does not apply, by condition and kind of project."""
 WRITTEN = ("consent", "maintainer")
 OPEN = ("deliberating", "deferred", "advanced")
 """Proposal states in which conditions can be recorded, confirmed and revoked."""
@@ -115,6 +122,12 @@ COST_NEEDED = Refusal(
     N_("请填写金额和日期；不需要费用的填 0。"),
     422,
 )
+MAINTAINER_APPLIES = Refusal(
+    "no_condition",
+    N_("按实施细则，这件提案要有管养承诺，不能登记为不适用。"),
+    N_("请找到管养单位，登记它的书面承诺。"),
+    422,
+)
 WITHDRAWN = Refusal("withdrawn_already", N_("这份书面意见已经收回。"), N_("需要的话，请登记新的一份。"))
 
 
@@ -146,6 +159,11 @@ class Aspect:
     def score(self) -> int:
         """Likelihood times severity."""
         return self.likelihood * self.severity
+
+
+def may_not_apply(condition: str, kind: str, by_kind: bool) -> bool:
+    """Return whether a condition may be answered "not applicable" for this kind of project."""
+    return condition == "consent" or (condition == "maintainer" and by_kind and kind in ("service", "goods"))
 
 
 def level_of(score: int) -> str:

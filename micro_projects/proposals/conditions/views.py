@@ -18,7 +18,7 @@ from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import risk_actions
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.actions import Promise
-from micro_projects.proposals.conditions.forms import PROMISES, RiskForm, TakeBackForm
+from micro_projects.proposals.conditions.forms import PROMISES, NotApplicableForm, RiskForm, TakeBackForm
 from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.models import Proposal
@@ -40,6 +40,7 @@ SHOWN = {
     "likelihoods": condition_rules.LIKELIHOODS,
     "severities": condition_rules.SEVERITIES,
     "parties": condition_rules.PARTIES,
+    "may_not_apply": condition_rules.may_not_apply,
 }
 
 
@@ -244,6 +245,34 @@ def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
 def _promise_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
     """Render the consent or maintenance commitment form."""
     return _form_page("proposal.condition", "proposals/conditions/promise.html", code, form, extra, kind)
+
+
+@bp.route("/proposals/<code>/conditions/<promise_kind>/not-applicable", methods=["GET", "POST"])
+@allow("proposal.condition")
+def record_not_applicable(code: str, promise_kind: str) -> Any:
+    """Show and handle the form that answers a condition with "not applicable"."""
+    require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
+    proposal = queries.by_code(code)
+    usual = condition_rules.USUAL_REASONS.get((promise_kind, proposal.kind))
+    form, template = (
+        NotApplicableForm(reason=_(usual) if usual else ""),
+        "proposals/conditions/not_applicable.html",
+    )
+
+    def save(at: datetime) -> None:
+        """Record the answer unless the proposal's text changed since the page was loaded."""
+        require_unchanged(proposal.version)
+        condition_actions.record_not_applicable(get_actor(), proposal, promise_kind, form.reason.data, at)
+
+    return handle_form(
+        form,
+        save,
+        lambda refused: _form_page(
+            "proposal.condition", template, code, form, format_refusal_lines(refused), promise_kind
+        ),
+        url_for("proposals.conditions", code=code),
+        within=publish,
+    )
 
 
 @bp.get("/proposals/<code>/conditions/<promise_kind>/withdraw")
