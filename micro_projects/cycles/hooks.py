@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from flask import url_for
-from flask_babel import gettext as _
 from sqlalchemy import select
 
 from micro_projects.community.journal import hookspecs as journal_hooks
@@ -16,6 +15,7 @@ from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.cycles import actions, queries
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.desk import empty_offices
+from micro_projects.cycles.labels import name_batch
 from micro_projects.cycles.models import Cycle
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -34,8 +34,8 @@ def describe(ids: Sequence[int]) -> dict[int, Described]:
     rows = db.session.scalars(select(Cycle).where(Cycle.id.in_(ids)))
     return {
         c.id: Described(
-            _("%(year)d年度", year=c.year),
-            url_for("front.cycle", place=c.code.rpartition("-")[0], year=c.year),
+            c.label,
+            url_for("front.cycle", **c.url_args),
         )
         for c in rows
     }
@@ -49,8 +49,8 @@ def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
         AgendaDue(
             c.ref,
             c.code,
-            build_message(N_("启动%(year)d年度民生微实事"), year=c.year),
-            build_message(OPENING_MOTION, year=c.year),
+            name_batch(c.batch, build_message(N_("启动%(year)d年度民生微实事"), year=c.year)),
+            name_batch(c.batch, build_message(OPENING_MOTION, year=c.year)),
             hashlib.sha256(c.pack_json.encode()).digest(),
         )
         for c in rows
@@ -79,21 +79,16 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     items = []
     for cycle in queries.in_state("moved") if "officer" in actor.roles else ():
         if may(actor, "cycle.open", cycle.place_id, cycle.path):
-            items.append(DeskItem(OPEN_IT, "cycles.opening", _address(cycle), facts={"year": cycle.year}))
+            items.append(DeskItem(OPEN_IT, "cycles.opening", cycle.url_args, facts={"year": cycle.year}))
     for cycle in queries.in_state("planned") if "moderator" in actor.roles else ():
         if may(actor, "cycle.carry", cycle.place_id, cycle.path):
             items.append(
-                DeskItem(PLAN_WAITS, "front.cycle", _address(cycle), facts={"year": cycle.year}, waits=True)
+                DeskItem(PLAN_WAITS, "front.cycle", cycle.url_args, facts={"year": cycle.year}, waits=True)
             )
     chairs = [h.place_id for h in actor.holdings if h.role == "moderator"]
     for place in queries.without_one(chairs) if chairs else ():
         items.append(DeskItem(BEGIN_ONE, "cycles.plan", {"place": place.code}, facts={"place": place.name}))
     return items
-
-
-def _address(cycle: Cycle) -> dict[str, object]:
-    """Return the URL arguments (community code and year) of a cycle."""
-    return {"place": cycle.code.rpartition("-")[0], "year": cycle.year}
 
 
 BINDINGS = (

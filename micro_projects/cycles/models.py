@@ -1,19 +1,27 @@
 """Database models for cycles and their phases."""
 
 from datetime import datetime
+from typing import Any
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
+from micro_projects.cycles.labels import format_cycle
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
+from micro_projects.kernel.batch import PER_YEAR, Slug, make_slug
 
 
 class Cycle(IsSubject, HasState, Base):
-    """One community's budget year. Its code is like ``FT-LH-2026`` and its URL ``/c/FT-LH/2026``."""
+    """One batch of a community's budget year.
+
+    The first has a code like ``FT-LH-2026`` and the URL ``/c/FT-LH/2026``, the second ``FT-LH-2026B2`` and
+    ``/c/FT-LH/2026B2``.
+    """
 
     __tablename__ = "cycle"
     KIND = "cycle"
@@ -23,6 +31,28 @@ class Cycle(IsSubject, HasState, Base):
     """The cycle rules as canonical JSON; frozen once the cycle is open."""
     pack_hash: Mapped[bytes | None]
     """SHA-256 of `pack_json`, set when the cycle opens."""
+    batch: Mapped[int] = mapped_column(default=1, server_default="1")
+    """The number within the year, from 1."""
+
+    @hybrid_property
+    def ordinal(self) -> int:
+        """A number that sorts cycles by year, then by batch."""
+        return self.year * PER_YEAR + self.batch
+
+    @property
+    def slug(self) -> Slug:
+        """The year and batch as written in codes and URLs."""
+        return make_slug(self.year, self.batch)
+
+    @property
+    def url_args(self) -> dict[str, Any]:
+        """The `place` and `year` arguments of the cycle's routes."""
+        return {"place": self.code.rpartition("-")[0], "year": self.slug}
+
+    @property
+    def label(self) -> str:
+        """The cycle's title in the reader's language."""
+        return format_cycle(self.slug)
 
     @property
     def pack(self) -> Pack:
@@ -52,6 +82,14 @@ class Phase(Base):
 
 enforce_transitions("cycle", MACHINE)
 never_deleted("cycle")
+# Year and batch decide which budget a cycle draws on.
+add_check_trigger(
+    "cycle_batch_fixed",
+    "cycle",
+    when="UPDATE",
+    columns="year, batch",
+    sqlite_if="NEW.year <> OLD.year OR NEW.batch <> OLD.batch",
+)
 add_check_trigger(
     "cycle_pack_frozen",
     "cycle",

@@ -6,7 +6,18 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, and_, case, exists, or_, select
+from sqlalchemy import (
+    ColumnElement,
+    Executable,
+    ScalarSelect,
+    Select,
+    SQLColumnExpression,
+    and_,
+    case,
+    exists,
+    or_,
+    select,
+)
 
 from micro_projects.community.journal.models import IsSubject, SubjectRow
 from micro_projects.community.journal.waiting import Moment
@@ -20,15 +31,16 @@ from micro_projects.cycles.rules import NEEDED, NO_CYCLE
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
+from micro_projects.kernel.batch import Slug, parse_slug, slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
 
 
-def cycle(community: str, year: int) -> Cycle:
-    """Return a community's cycle for the year. Raises `Refused` (404) if there is none."""
+def cycle(community: str, year: Slug) -> Cycle:
+    """Return a community's cycle by its year or slug. Raises `Refused` (404) if there is none."""
     return require_found(find(community, year), NO_CYCLE)
 
 
-def find(community: str, year: int) -> Cycle | None:
+def find(community: str, year: Slug) -> Cycle | None:
     """Return the cycle for a community code and year, or None."""
     return db.session.scalars(*_coded(f"{community}-{year}")).first()
 
@@ -53,17 +65,37 @@ def of_place(place_id: int) -> Sequence[Cycle]:
 @built_once
 def _of_place(place_id: int) -> Select[Cycle]:
     """Build the query for a community's cycles, newest first."""
-    return _of(place_id).order_by(Cycle.year.desc())
+    return _of(place_id).order_by(Cycle.ordinal.desc())
+
+
+def list_batches(place_id: int, year: int) -> Sequence[Cycle]:
+    """Return the batches of a community's year in order, whatever their state."""
+    return db.session.scalars(_of(place_id).where(Cycle.year == year).order_by(Cycle.batch)).all()
+
+
+def select_year_ids(cycle_id: int | SQLColumnExpression[int]) -> Select[int]:
+    """Build the query for the ids of all batches that share a cycle's budget, its own included."""
+    own, own_subject = get_alias(Cycle, "own batch"), get_alias(SubjectRow, "own batch")
+    other, subject = get_alias(Cycle, "any batch"), get_alias(SubjectRow, "any batch")
+    return (
+        select(other.id)
+        .select_from(own)
+        .join(own_subject, own_subject.id == own.id)
+        .join(subject, (subject.place_id == own_subject.place_id) & (subject.kind == Cycle.KIND))
+        .join(other, (other.id == subject.id) & (other.year == own.year))
+        .where(own.id == cycle_id)
+        .correlate_except(own, own_subject, other, subject)
+    )
 
 
 def newest(place_id: int) -> Cycle | None:
     """Return a community's newest cycle, or None."""
-    return db.session.scalar(_of(place_id).order_by(Cycle.year.desc()).limit(1))
+    return db.session.scalar(_of(place_id).order_by(Cycle.ordinal.desc()).limit(1))
 
 
 def current(place_id: int) -> Cycle | None:
     """Return a community's open cycle, or else its newest; None if it has none."""
-    query = _of(place_id).order_by((Cycle.state == "open").desc(), Cycle.year.desc())
+    query = _of(place_id).order_by((Cycle.state == "open").desc(), Cycle.ordinal.desc())
     return db.session.scalar(query.limit(1))
 
 
@@ -77,16 +109,18 @@ def paying(place_id: int, year: int) -> Cycle | None:
 
 def select_paying(place_id: int, year: int) -> Select[Cycle]:
     """Build the query for the cycle whose reserve pays in `year` (see `paying`)."""
-    first = ((Cycle.state == "open").desc(), Cycle.year > year, Cycle.year.desc())
+    first = ((Cycle.state == "open").desc(), Cycle.year > year, Cycle.ordinal.desc())
     return _of(place_id).order_by(*first).limit(1)
 
 
 def asking(place_id: int, now: datetime) -> Cycle | None:
     """Return the cycle a new proposal belongs to: the open one accepting proposals, or else the current one, or
-    None.
+    None. A cycle that was never opened comes last.
     """
     query = _of(place_id).join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
-    query = query.order_by((Cycle.state == "open").desc(), asks(now).desc(), Cycle.year.desc())
+    query = query.order_by(
+        Cycle.pack_hash.is_(None), (Cycle.state == "open").desc(), asks(now).desc(), Cycle.ordinal.desc()
+    )
     return db.session.scalar(query.limit(1))
 
 
@@ -105,17 +139,17 @@ def binding(place_id: int) -> Cycle | None:
     return db.session.scalars(*_binding(place_id)).first()
 
 
-def before(place_id: int | ScalarSelect[int], year: int) -> Cycle | None:
-    """Return the community's latest opened cycle before `year`, or None."""
+def before(place_id: int | ScalarSelect[int], year: Slug) -> Cycle | None:
+    """Return the community's latest opened cycle before this year or batch, or None."""
     if isinstance(place_id, int):
-        return db.session.scalars(*_before(place_id, year)).first()
-    return db.session.scalar(_last_before(place_id, year))
+        return db.session.scalars(*_before(place_id, slug_to_ordinal(year))).first()
+    return db.session.scalar(_last_before(place_id, slug_to_ordinal(year)))
 
 
-def _last_before(place_id: int | ScalarSelect[int], year: int) -> Select[Cycle]:
-    """Build the query for the community's latest opened cycle before `year`."""
-    query = _of(place_id).where(Cycle.pack_hash.is_not(None), Cycle.year < year)
-    return query.order_by(Cycle.year.desc()).limit(1)
+def _last_before(place_id: int | ScalarSelect[int], ordinal: int) -> Select[Cycle]:
+    """Build the query for the community's latest opened cycle before `ordinal`."""
+    query = _of(place_id).where(Cycle.pack_hash.is_not(None), Cycle.ordinal < ordinal)
+    return query.order_by(Cycle.ordinal.desc()).limit(1)
 
 
 _before = built_once(_last_before)
@@ -126,9 +160,9 @@ def before_code(code: str) -> Cycle | None:
     own = get_alias(SubjectRow, "own")
     community, year = (
         select(own.place_id).where(own.kind == "cycle", own.code == code),
-        code.rpartition("-")[2],
+        parse_slug(code.rpartition("-")[2]),
     )
-    return before(community.scalar_subquery(), int(year)) if year.isdecimal() else None
+    return before(community.scalar_subquery(), year) if year else None
 
 
 def _of(place_id: int | ScalarSelect[int]) -> Select[Cycle]:
@@ -140,7 +174,7 @@ def _of(place_id: int | ScalarSelect[int]) -> Select[Cycle]:
 def _binding(place_id: int) -> Select[Cycle]:
     """Build the query for the community's open cycle, or else the last one opened."""
     query = _of(place_id).where(Cycle.pack_hash.is_not(None))
-    return query.order_by((Cycle.state == "open").desc(), Cycle.year.desc()).limit(1)
+    return query.order_by((Cycle.state == "open").desc(), Cycle.ordinal.desc()).limit(1)
 
 
 def pack_of(place_id: int) -> Pack:

@@ -72,7 +72,7 @@ def tell(due: Due, now: datetime) -> None:
     place = db.session.get_one(Place, cycle.place_id)
     sentence = build_message(SENTENCES[occasion], place=place.name, year=cycle.year, ends=until)
     delivery.announce(
-        place, cycle.ref, occasion, sentence, f"/c/{place.code}/{cycle.year}/proposals/new", until, now
+        place, cycle.ref, occasion, sentence, f"/c/{place.code}/{cycle.slug}/proposals/new", until, now
     )
     cycle_hooks.proposing_announced.emit(cycle, until, now)
 

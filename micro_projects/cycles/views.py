@@ -13,6 +13,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import actions, pack_rules, pack_table, planning, queries
 from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import LEAD, OpenCycle, PlanCycle, starting
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
@@ -81,7 +82,7 @@ def plan_post(place: str) -> Any:
             actions.plan(get_actor(), *planned, at)
     except Refused as refused:
         return _form(form, community, format_refusal_lines(refused)), refused.refusal.status
-    return redirect(url_for("front.cycle", place=community.code, year=form.year.data), 303)
+    return redirect(url_for("front.cycle", place=community.code, year=form.slug.data), 303)
 
 
 def _preview(form: PlanCycle, community: Place) -> str:
@@ -97,9 +98,9 @@ def _preview(form: PlanCycle, community: Place) -> str:
     )
 
 
-@bp.get("/c/<place>/<int:year>/open")
+@bp.get("/c/<place>/<cycle:year>/open")
 @allow("cycle.open")
-def opening(place: str, year: int) -> Any:
+def opening(place: str, year: Slug) -> Any:
     """Show the officer the rules and dates that opening the cycle will publish."""
     community, cycle = places.community(place), queries.cycle(place, year)
     before = queries.before(community.id, year)
@@ -115,9 +116,9 @@ def opening(place: str, year: int) -> Any:
     )
 
 
-@bp.post("/c/<place>/<int:year>/open")
+@bp.post("/c/<place>/<cycle:year>/open")
 @allow("cycle.open")
-def open_cycle(place: str, year: int) -> Any:
+def open_cycle(place: str, year: Slug) -> Any:
     """Open the cycle, which freezes its rules and posts them for public notice, then redirect to it."""
     cycle = queries.cycle(place, year)
     with publish() as at:

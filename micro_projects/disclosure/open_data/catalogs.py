@@ -16,6 +16,7 @@ from micro_projects.disclosure.open_data.refusals import NO_FILE
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from micro_projects.disclosure.open_data.tables.tables import as_json
 from micro_projects.disclosure.open_data.tables.writing import instant
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require_found
 
 CONTEXT = {
@@ -41,7 +42,7 @@ def catalog() -> tuple[bytes, datetime | None]:
         require_found(places.district(), NO_FILE),
         {place.id: place for place in places.communities()},
     )
-    states = {key: state for key, state in sorted(queries.states(parts=False).items()) if key[0] in known}
+    states = {key: state for key, state in queries.states(parts=False).items() if key[0] in known}
     newest = max((state.newest for state in states.values() if state.newest), default=None)
     here = _address("open_data.catalog")
     sets = [_of_cycle(known[place], year, state) for (place, year), state in states.items()]
@@ -63,7 +64,7 @@ def _address(endpoint: str, **values: Any) -> str:
     return f"{current_app.extensions['settings'].base_url}{url_for(endpoint, **values)}"
 
 
-def _of_cycle(place: Place, year: int, state: State) -> Json:
+def _of_cycle(place: Place, year: Slug, state: State) -> Json:
     """Return the DCAT dataset entry for one community's cycle."""
     page = _address("open_data.cycle", place=place.code, year=year)
     return {

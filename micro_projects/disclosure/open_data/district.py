@@ -21,6 +21,7 @@ from micro_projects.disclosure.open_data.ocds import package, releases
 from micro_projects.disclosure.open_data.tables import dictionary_file, tables
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES, Column
+from micro_projects.kernel.batch import Slug
 from micro_projects.web.zipping import Growing
 
 WHOSE = (
@@ -29,14 +30,16 @@ WHOSE = (
     Column("cycle", "integer", "周期", "The year of the cycle", ""),
 )
 """The leading columns of every table, which identify the community and cycle."""
+BATCH = Column("batch", "integer", "批次", "The batch within the year", "")
+"""Comes last, so that the other columns keep their positions."""
 IN_MEMORY, PIECE = 2**18, 2**16
 
 
 class Cycle(NamedTuple):
-    """A community and a year."""
+    """A community and one of its cycles."""
 
     place: Place
-    year: int
+    year: Slug
 
 
 def archive(
@@ -47,7 +50,7 @@ def archive(
     with ExitStack() as open_files:
         spools = {name: open_files.enter_context(SpooledTemporaryFile(IN_MEMORY)) for name in TABLES}
         for name, spool in spools.items():
-            _write(spool, [tables.headings((*WHOSE, *TABLES[name].columns), in_words)], tables.BOM)
+            _write(spool, [tables.headings((*WHOSE, *TABLES[name].columns, BATCH), in_words)], tables.BOM)
         package_of = _Package(growing, district, newest)
         for place, year in cycles:
             data = producing.dataset(place, year)
@@ -72,7 +75,13 @@ def _append(spool: IO[bytes], name: str, data: Dataset) -> None:
     name and year.
     """
     whose = [data.where.place, data.where.name, str(data.where.year)]
-    _write(spool, ([*whose, *tables.cells(TABLES[name], row)] for row in tables.rows(data, name)))
+    _write(
+        spool,
+        (
+            [*whose, *tables.cells(TABLES[name], row), str(data.where.batch)]
+            for row in tables.rows(data, name)
+        ),
+    )
 
 
 def _write(spool: IO[bytes], rows: Iterable[list[str]], first: str = "") -> None:

@@ -20,6 +20,7 @@ from micro_projects.disclosure.open_data.tables import dictionary_file, tables
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.dictionary import FILE
 from micro_projects.extensions import db
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.concurrency_limit import acquire_slot
 
@@ -40,7 +41,7 @@ class _Key(NamedTuple):
     state: State
 
 
-def file(place: Place, year: int, name: str) -> File:
+def file(place: Place, year: Slug, name: str) -> File:
     """Return a cycle's data file by name. Raises `Refused` (404) if there is none.
 
     Takes one query if cached, otherwise five.
@@ -48,7 +49,7 @@ def file(place: Place, year: int, name: str) -> File:
     return require_found(_file(_key(place, queries.state(place, year)), _Where(place), name), NO_FILE)
 
 
-def sizes(place: Place, year: int, state: State | None = None) -> dict[str, int]:
+def sizes(place: Place, year: Slug, state: State | None = None) -> dict[str, int]:
     """Return the size in bytes of each of a cycle's data files, by name. Pass `state` if it is already loaded."""
     key, where = _key(place, state or queries.state(place, year)), _Where(place)
     made = {name: _file(key, where, name) for name in producing.names(_dataset(key, where))}

@@ -12,6 +12,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.disclosure.open_data import kept, making, queries
 from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.locale import language
 
@@ -48,7 +49,7 @@ def index(only: Place | None = None) -> dict[str, Any]:
             "place": _named(place),
             "years": [
                 (year, state, url_for("open_data.cycle", place=place.code, year=year))
-                for (place_id, year), state in sorted(states.items(), reverse=True)
+                for (place_id, year), state in reversed(states.items())
                 if place_id == place.id
             ],
         }
@@ -62,7 +63,7 @@ def index(only: Place | None = None) -> dict[str, Any]:
     }
 
 
-def cycle(place: Place, year: int) -> dict[str, Any]:
+def cycle(place: Place, year: Slug) -> dict[str, Any]:
     """Return the context for a cycle's open data page: its files with their sizes and URLs."""
     state = queries.state(place, year)
     sizes = kept.sizes(place, year, state)
@@ -105,7 +106,7 @@ def _named(place: Place) -> str:
     return place.name_en if language() == "en" and place.name_en else place.name
 
 
-def _address(place: Place, year: int, name: str) -> str:
+def _address(place: Place, year: Slug, name: str) -> str:
     """Return the URL path of a cycle's data file."""
     folder, _slash, last = name.rpartition("/")
     endpoint = "open_data.round_file" if folder else "open_data.file"

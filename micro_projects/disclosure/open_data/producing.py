@@ -15,13 +15,14 @@ from micro_projects.disclosure.open_data.feeds import calendars
 from micro_projects.disclosure.open_data.making import MAKERS, Make, make, names
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
+from micro_projects.kernel.batch import Slug, split_slug
 from micro_projects.kernel.refusal import require_found
 
 __all__ = ["MAKERS", "Make", "dataset", "files", "files_of_project", "make", "names", "of_place", "where"]
 
 
 def files(
-    place: str, year: int, upto: Mapping[str, int] | None = None, also: queries.Also = ()
+    place: str, year: Slug, upto: Mapping[str, int] | None = None, also: queries.Also = ()
 ) -> dict[str, bytes]:
     """Generate all open data files of a community's budgeting cycle; return their bytes by name.
 
@@ -49,7 +50,7 @@ def _all(data: Dataset) -> dict[str, bytes]:
 
 
 def dataset(
-    place: Place, year: int, upto: Mapping[str, int] | None = None, only: str = "", also: queries.Also = ()
+    place: Place, year: Slug, upto: Mapping[str, int] | None = None, only: str = "", also: queries.Also = ()
 ) -> Dataset:
     """Load a cycle's log entries as a `Dataset`, optionally for `only` one project.
 
@@ -104,8 +105,9 @@ def of_district(place: Place) -> Dataset:
     return Dataset(where(place, 0), queries.of_place(place.path, PAYING, MOST_PAID))
 
 
-def where(place: Place, year: int) -> Where:
+def where(place: Place, year: Slug) -> Where:
     """Return the metadata that a cycle's open data files need: community, sub-district office, year and base URL."""
     office = queries.offices(place.path).get("subdistrict", place)
     base: str = current_app.extensions["settings"].base_url.rstrip("/")
-    return Where(place.code, place.name, place.name_en, office.code, office.name, year, base)
+    budget_year, batch = split_slug(year)
+    return Where(place.code, place.name, place.name_en, office.code, office.name, budget_year, base, batch)

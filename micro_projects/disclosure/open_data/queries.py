@@ -17,6 +17,7 @@ from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED, Disclosure
 from micro_projects.extensions import db
+from micro_projects.kernel.batch import Slug, make_slug, slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
 
 _TOLD = ("text", "facts", "said-%", "person-%", *ATTACHED)
@@ -27,7 +28,7 @@ class State(NamedTuple):
     """A version stamp of a cycle's log entries. Equal states produce identical files."""
 
     cycle_id: int
-    year: int
+    year: Slug
     entries: int
     newest: datetime | None
     logs: int
@@ -36,9 +37,9 @@ class State(NamedTuple):
 
 
 def states(
-    place_id: int | None = None, year: int | None = None, *, parts: bool = True
-) -> dict[tuple[int, int], State]:
-    """Return the version stamp of each cycle with log entries, by (area id, year), in one query.
+    place_id: int | None = None, year: Slug | None = None, *, parts: bool = True
+) -> dict[tuple[int, Slug], State]:
+    """Return the version stamp of each cycle with log entries, by (area id, slug), in one query.
 
     Counting `parts` reads all published content, so listings that need no file version turn it off.
     """
@@ -47,6 +48,7 @@ def states(
             SubjectRow.place_id,
             Cycle.id,
             Cycle.year,
+            Cycle.batch,
             func.count(LogEntry.index.distinct()),
             func.max(LogEntry.issued_at),
             func.max(LogEntry.log_id),
@@ -55,7 +57,8 @@ def states(
         .select_from(LogEntry)
         .join(SubjectRow, _subject())
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        .group_by(SubjectRow.place_id, Cycle.id, Cycle.year)
+        .group_by(SubjectRow.place_id, Cycle.id, Cycle.year, Cycle.batch)
+        .order_by(SubjectRow.place_id, Cycle.year, Cycle.batch)
     )
     if parts:
         query = query.join(
@@ -64,11 +67,15 @@ def states(
     if place_id is not None:
         query = query.where(SubjectRow.place_id == place_id)
     if year is not None:
-        query = query.where(Cycle.year == year)
-    return {(row[0], row[2]): State(*row[1:]) for row in db.session.execute(query)}
+        query = query.where(Cycle.ordinal == slug_to_ordinal(year))
+    found = {}
+    for row in db.session.execute(query):
+        slug = make_slug(row[2], row[3])
+        found[row[0], slug] = State(row[1], slug, *row[4:])
+    return found
 
 
-def state(place: Place, year: int) -> State:
+def state(place: Place, year: Slug) -> State:
     """Return the version stamp of a cycle's log entries. Raises `Refused` (404) if it has none."""
     return require_found(states(place.id, year).get((place.id, year)), NO_CYCLE)
 
@@ -94,17 +101,17 @@ def of_cycle(cycle_id: int, upto: Mapping[str, int] | None = None, also: Also = 
     return _read(query, upto)
 
 
-def cycle_of_project(code: str) -> tuple[Place, int]:
-    """Return a project's area and cycle year. Raises `Refused` (404) if there is no such project."""
+def cycle_of_project(code: str) -> tuple[Place, Slug]:
+    """Return a project's area and cycle slug. Raises `Refused` (404) if there is no such project."""
     query = (
-        select(Place, Cycle.year)
+        select(Place, Cycle.year, Cycle.batch)
         .select_from(SubjectRow)
         .join(Place, Place.id == SubjectRow.place_id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(SubjectRow.kind == "project", SubjectRow.code == code)
     )
     row: Any = require_found(db.session.execute(query).first(), NO_CYCLE)
-    return row[0], row[1]
+    return row[0], make_slug(row[1], row[2])
 
 
 def of_place(path: str, kinds: Sequence[str], limit: int) -> list[Disclosure]:

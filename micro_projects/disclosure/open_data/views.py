@@ -12,6 +12,7 @@ from micro_projects.disclosure.open_data.blueprint import bp
 from micro_projects.disclosure.open_data.licence import LICENCE
 from micro_projects.disclosure.open_data.refusals import NO_FILE
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow
 
@@ -37,28 +38,28 @@ def index() -> Any:
     return render_template("disclosure/open_data/index.html", **pages.index(only))
 
 
-@bp.get("/open-data/<place>/<int:year>")
+@bp.get("/open-data/<place>/<cycle:year>")
 @allow("open_data.read")
-def cycle(place: str, year: int) -> Any:
+def cycle(place: str, year: Slug) -> Any:
     """Show a cycle's data files with their descriptions, sizes and licence."""
     return render_template("disclosure/open_data/cycle.html", **pages.cycle(places.community(place), year))
 
 
-@bp.get("/open-data/<place>/<int:year>/<name>")
+@bp.get("/open-data/<place>/<cycle:year>/<name>")
 @allow("open_data.read")
-def file(place: str, year: int, name: str) -> Any:
+def file(place: str, year: Slug, name: str) -> Any:
     """Serve one of a cycle's data files."""
     return _sent(place, year, name)
 
 
-@bp.get("/open-data/<place>/<int:year>/rounds/<name>")
+@bp.get("/open-data/<place>/<cycle:year>/rounds/<name>")
 @allow("open_data.read")
-def round_file(place: str, year: int, name: str) -> Any:
+def round_file(place: str, year: Slug, name: str) -> Any:
     """Serve a voting round's anonymous ballots or result file, once published with the result notice (D3)."""
     return _sent(place, year, f"rounds/{name}")
 
 
-def _sent(place: str, year: int, name: str) -> Response:
+def _sent(place: str, year: Slug, name: str) -> Response:
     """Return the response for a cycle's data file `name`."""
     one = kept.file(places.community(place), year, name)
     saved_as = f"{place}-{year}-{name.rpartition('/')[2]}"

@@ -15,6 +15,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.disclosure.open_data import answering, queries
 from micro_projects.disclosure.open_data.district import Cycle, archive
 from micro_projects.disclosure.open_data.refusals import NO_FILE
+from micro_projects.kernel.batch import make_slug, split_slug
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.concurrency_limit import Seated
 
@@ -26,14 +27,14 @@ def sent(district: Place, in_words: bool) -> Response:
     """
     known = {place.id: place for place in places.communities()}
     states = {
-        (known[place].code, year): (known[place], state)
+        (known[place].code, split_slug(year)): (known[place], state)
         for (place, year), state in queries.states().items()
         if place in known
     }
     newest = require_found(
         max((state.newest for _, state in states.values() if state.newest), default=None), NO_FILE
     )
-    cycles = [Cycle(states[key][0], key[1]) for key in sorted(states)]
+    cycles = [Cycle(states[key][0], make_slug(*key[1])) for key in sorted(states)]
     base: str = current_app.extensions["settings"].base_url
     said = repr((_program(), base, in_words, sorted((key, state) for key, (_, state) in states.items())))
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]

@@ -16,6 +16,7 @@ from micro_projects.execution.budget.forms import Classify
 from micro_projects.execution.funds.top_ups import queries as top_ups
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.answering import handle_project_form
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor
@@ -23,10 +24,10 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
 
-@bp.route("/c/<place>/<int:year>/money/codes", methods=["GET", "POST"])
-@bp.route("/c/<place>/<int:year>/money/top-ups/<int:number>/codes", methods=["GET", "POST"])
+@bp.route("/c/<place>/<cycle:year>/money/codes", methods=["GET", "POST"])
+@bp.route("/c/<place>/<cycle:year>/money/top-ups/<int:number>/codes", methods=["GET", "POST"])
 @allow("project.classify")
-def classify_grant(place: str, year: int, number: int | None = None) -> Any:
+def classify_grant(place: str, year: Slug, number: int | None = None) -> Any:
     """Show and handle the budget code form for a cycle's grant, or for top-up `number`."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     require(may(get_actor(), "project.classify", cycle.place_id, cycle.path), NOT_ALLOWED)

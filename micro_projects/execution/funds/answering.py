@@ -11,7 +11,9 @@ from flask_babel import gettext as _
 
 from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.places.models import Place
+from micro_projects.cycles.labels import format_cycle
 from micro_projects.execution.funds.statement.closing_queries import project_ids
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.text import told_apart
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
@@ -20,13 +22,13 @@ from micro_projects.web.forms import Form
 from micro_projects.web.preview import publish
 
 
-def build_breadcrumbs(place: Place, year: int) -> list[tuple[str, str]]:
+def build_breadcrumbs(place: Place, year: Slug) -> list[tuple[str, str]]:
     """Return the breadcrumbs (label, URL) leading to a cycle's money page."""
     home = f"/c/{place.code}"
     money = url_for("funds.money", place=place.code, year=year)
     return [
         (get_place_name(place), home),
-        (_("%(year)d年度", year=year), f"{home}/{year}"),
+        (format_cycle(year), f"{home}/{year}"),
         (_("资金"), money),
     ]
 

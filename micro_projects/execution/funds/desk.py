@@ -8,6 +8,7 @@ from micro_projects.execution.funds import offices
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.top_ups import queries as top_ups
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.batch import parse_slug
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 
@@ -27,11 +28,11 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 def _freezes(actor: Actor) -> list[DeskItem]:
     """Return the actor's tasks to confirm freezing or unfreezing funds."""
     found = []
-    for row, code, path, year in freezes.waiting():
+    for row, code, path, _year in freezes.waiting():
         thaws = row.state == "thaw_asked"
         asked_by = (row.thaw_asked_by if thaws else None) or row.asked_by
         if offices.may_confirm(actor, path, "district", asked_by):
-            args = {"place": code.rpartition("-")[0], "year": year, "number": row.number}
+            args = {**_parse_cycle_code(code), "number": row.number}
             facts = {"document": row.thaw_document if thaws else row.document}
             found.append(DeskItem(THAW if thaws else FREEZE, "funds.freeze", args, facts=facts))
     return found
@@ -40,8 +41,8 @@ def _freezes(actor: Actor) -> list[DeskItem]:
 def _top_ups(actor: Actor) -> list[DeskItem]:
     """Return the actor's tasks to confirm top-ups or their reversal."""
     found = []
-    for (row, code, path, year), strike in top_ups.to_confirm():
-        cycle = {"place": code.rpartition("-")[0], "year": year}
+    for (row, code, path, _year), strike in top_ups.to_confirm():
+        cycle = _parse_cycle_code(code)
         facts = {"amount": row.amount, "document": row.document}
         if strike is None:
             if offices.may_confirm(actor, path, row.office, row.recorded_by):
@@ -49,3 +50,9 @@ def _top_ups(actor: Actor) -> list[DeskItem]:
         elif offices.may_confirm(actor, path, "finance", strike.proposed_by) and "admin" not in actor.roles:
             found.append(DeskItem(STRIKE, "funds.strike", {**cycle, "number": strike.number}, facts=facts))
     return found
+
+
+def _parse_cycle_code(code: str) -> dict[str, object]:
+    """Return the URL arguments of the cycle with this code."""
+    place, _, slug = code.rpartition("-")
+    return {"place": place, "year": parse_slug(slug)}

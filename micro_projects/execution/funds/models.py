@@ -64,6 +64,13 @@ class Posting(Base):
         UniqueConstraint("act", "voucher_id", "debit_id", "credit_id"),
         Index("ix_posting_cycle_id_at", "cycle_id", "at"),
         Index("ix_posting_subject_id_id", "subject_id", "id"),
+        Index(
+            "uq_posting_transfer",
+            "voucher_id",
+            unique=True,
+            sqlite_where=text("act = 'transfer_in'"),
+            postgresql_where=text("act = 'transfer_in'"),
+        ),
         CheckConstraint("amount > 0", name="amount"),
         CheckConstraint("debit_id <> credit_id", name="two_accounts"),
     )

@@ -40,5 +40,5 @@ def sent_back(
     else:
         words = Sentence(OF_PREDECESSOR, words.facts)
     inbox.send_notification(
-        told - {by.id}, words, f"/c/{place}/{cycle.year}/money/{page}", now, at_once=at_once
+        told - {by.id}, words, f"/c/{place}/{cycle.slug}/money/{page}", now, at_once=at_once
     )

@@ -345,7 +345,7 @@ def _rests() -> Select[int, int, datetime | None]:
 
 def under_review(cycle_id: int) -> Money:
     """Return the voted cost of the cycle's refused proposals that the district may still approve."""
-    return _resolved(cycle_id, "refused", "reconsidering")
+    return sum_ballot_costs(cycle_id, "refused", "reconsidering")
 
 
 def promised(cycle_id: int) -> Money:
@@ -365,11 +365,11 @@ def promised(cycle_id: int) -> Money:
     allowance = Money(row[0].fen * row[1] // 10_000)
     if row[2] not in COUNTED:
         return allowance
-    waiting = _resolved(cycle_id, "selected", "refused", "reconsidering")
+    waiting = sum_ballot_costs(cycle_id, "selected", "refused", "reconsidering")
     return min(allowance, max(ZERO, waiting - balance(cycle_id, "reserved")))
 
 
-def _resolved(cycle_id: int, *states: str) -> Money:
+def sum_ballot_costs(cycle_id: int, *states: str) -> Money:
     """Return the total cost of a cycle's proposals in the given states, as priced in each one's latest round."""
     query = select(Proposal.id, RoundProject.cost).join(RoundProject, RoundProject.proposal_id == Proposal.id)
     query = query.join(SubjectRow, SubjectRow.id == Proposal.id)

@@ -28,12 +28,16 @@ ACCOUNTS = {
     "brought": N_("上年结转"),
     "carried": N_("结转下年"),
     "contributed": N_("居民和社会出资"),
+    "batch_in": N_("其他批次转入"),
+    "batch_out": N_("转给其他批次"),
 }
 """Labels for the account kinds."""
 OF_PROJECT = frozenset({"committed", "contracted", "retention", "paid", "contributed"})
 """Account kinds that each project has separately, so that none can spend another's money."""
-SOURCES = frozenset({"grant", "brought", "contributed"})
+SOURCES = frozenset({"grant", "brought", "contributed", "batch_in"})
 """Accounts for money from outside; their balance is the negated total received."""
+SHARED = ("pool", "variation_reserve", "urgent_reserve")
+"""Account kinds whose money any batch of the year may use."""
 
 FLOWS: tuple[tuple[str, str, str], ...] = (
     # (transaction kind, source/credit account, destination/debit account)
@@ -42,6 +46,8 @@ FLOWS: tuple[tuple[str, str, str], ...] = (
     ("open", "pool", "urgent_reserve"),
     ("top_up", "grant", "pool"),
     ("bring", "brought", "pool"),
+    *(("transfer_in", "batch_in", kind) for kind in SHARED),
+    *(("transfer_out", kind, "batch_out") for kind in SHARED),
     ("reserve", "pool", "reserved"),
     ("release", "reserved", "pool"),
     ("overshoot", "urgent_reserve", "reserved"),
@@ -119,6 +125,8 @@ ACT_WORDS = {
     "return": N_("年度结束退回"),
     "top_up": N_("追加拨入"),
     "bring": N_("上年结转转入"),
+    "transfer_in": N_("其他批次转入"),
+    "transfer_out": N_("转给其他批次"),
     "carry": N_("结转下年"),
     "contribute": N_("居民和社会出资到账"),
     "penalty": N_("逾期违约金"),

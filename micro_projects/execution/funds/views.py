@@ -17,6 +17,7 @@ from micro_projects.execution.funds.statement import closing_queries, total_quer
 from micro_projects.execution.funds.statement.adding_up import add_up
 from micro_projects.execution.funds.statement.words import describe_unconfirmed, picture, where
 from micro_projects.execution.funds.top_ups import queries as top_up_queries
+from micro_projects.kernel.batch import Slug
 from micro_projects.web import formatting, paging
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor_or_none
@@ -25,9 +26,9 @@ NEWEST = 5
 """The number of postings shown on the overview page."""
 
 
-@bp.get("/c/<place>/<int:year>/money")
+@bp.get("/c/<place>/<cycle:year>/money")
 @allow("funds.read")
-def money(place: str, year: int) -> Any:
+def money(place: str, year: Slug) -> Any:
     """Show a cycle's money overview: totals, freezes, top-ups, statements and latest postings."""
     community, cycle, who = places.place(place), cycles.cycle(place, year), get_actor_or_none()
     made = add_up(closing_queries.moved(cycle.id))
@@ -51,9 +52,9 @@ def money(place: str, year: int) -> Any:
     )
 
 
-@bp.get("/c/<place>/<int:year>/money/postings")
+@bp.get("/c/<place>/<cycle:year>/money/postings")
 @allow("funds.read")
-def postings(place: str, year: int) -> Any:
+def postings(place: str, year: Slug) -> Any:
     """List a cycle's postings, newest first, optionally filtered by month or project."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     month, about = request.args.get("month", ""), request.args.get("project", "")[:80]

@@ -84,7 +84,7 @@ def _runs_longer(cycle_id: int, now: datetime) -> bool:
 
 def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
     """Tell the authors of the previous cycle's deferred proposals that they can carry them into this cycle."""
-    before = cycles.before(cycle.place_id, cycle.year)
+    before = cycles.before(cycle.place_id, cycle.slug)
     if before:  # not done yet if an upheld objection was the last hold on its result
         defer_left(before.id, now)
     told = []

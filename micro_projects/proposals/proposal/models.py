@@ -3,6 +3,8 @@
 from datetime import date, datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
+from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject, SubjectRow
@@ -28,6 +30,7 @@ class Proposal(IsSubject, HasState, Base):
         Index("ix_proposal_state_id", "state", "id"),
         index_of_given("ix_proposal_merged_into_id", "merged_into_id"),
         index_of_given("ix_proposal_entered_by", "entered_by"),
+        index_of_given("ix_proposal_pool_number", "pool_number"),
     )
     KIND = "proposal"
 
@@ -59,6 +62,13 @@ class Proposal(IsSubject, HasState, Base):
     """The deferred proposal of the cycle before that this one continues."""
     copied_from_id: Mapped[int | None] = mapped_column(ForeignKey("subject.id"))
     """The past project it was copied from, or the service request it was made from."""
+    pool_number: Mapped[int | None]
+    """Its number in the community's project pool, if it ever waited there. `number` is None while it waits."""
+
+    @hybrid_property
+    def is_public(self) -> bool:
+        """Whether it was ever submitted, to a batch or to the project pool."""
+        return self.version > 0
 
 
 class HasText:
@@ -217,7 +227,8 @@ add_check_trigger(
     "subject",
     when="UPDATE",
     columns="code",
-    sqlite_if="NEW.code <> OLD.code AND NOT (OLD.kind = 'proposal' AND substr(OLD.code, 1, 6) = 'draft-')",
+    sqlite_if="NEW.code <> OLD.code AND NOT (OLD.kind = 'proposal' AND (substr(OLD.code, 1, 6) = 'draft-' "
+    "OR EXISTS (SELECT 1 FROM proposal p WHERE p.id = OLD.id AND p.state = 'pooled')))",
 )
 add_check_trigger(
     "second_not_author",

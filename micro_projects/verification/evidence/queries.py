@@ -17,6 +17,7 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.signing.actions import LEAVES
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogKey
 from micro_projects.extensions import db
+from micro_projects.kernel.batch import Slug, make_slug
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.evidence.refusals import (
@@ -41,9 +42,9 @@ class Scope(NamedTuple):
     """The project, proposal or cycle that a bundle covers."""
 
     of: str
-    """The scope as written in the manifest: `FT-LH-2026-003` or `FT-LH/2026`."""
+    """The scope as written in the manifest: `FT-LH-2026-003`, `FT-LH/2026` or `FT-LH/2026B2`."""
     place: Place
-    year: int
+    year: Slug
     cycle_id: int
     project: str | None
     """The project or proposal code, or None for an entire cycle."""
@@ -54,13 +55,13 @@ class Scope(NamedTuple):
 def scope(code: str) -> Scope:
     """Resolve a project or proposal code, or `PLACE/YEAR`, to a bundle scope. Raises `Refused` (404) if unknown."""
     query = (
-        select(SubjectRow.kind, Place, Cycle.year, Cycle.id)
+        select(SubjectRow.kind, Place, Cycle.year, Cycle.id, Cycle.batch)
         .join(Place, Place.id == SubjectRow.place_id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
     )
     place, slash, year = code.partition("/")
     if slash:
-        named = and_(Place.code == place, Cycle.year == (as_typed(year) or -1))
+        named = and_(Place.code == place, SubjectRow.code == f"{place}-{as_typed(year) or year}")
         rows = db.session.execute(query.where(SubjectRow.kind == "cycle", named)).all()
     else:
         kinds = ("proposal", "project")
@@ -69,7 +70,7 @@ def scope(code: str) -> Scope:
         ).all()
     row = require_found(rows[0] if rows else None, NO_SUCH)
     born = any(other[0] == "project" for other in rows)
-    return Scope(code, row[1], row[2], row[3], None if slash else code, born)
+    return Scope(code, row[1], make_slug(row[2], row[4]), row[3], None if slash else code, born)
 
 
 class Head(NamedTuple):

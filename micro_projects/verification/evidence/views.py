@@ -7,6 +7,7 @@ from typing import Any
 
 from flask import Flask, Response, current_app, request
 
+from micro_projects.kernel.batch import Slug
 from micro_projects.verification.evidence import bundle, queries
 from micro_projects.verification.evidence.blueprint import bp
 from micro_projects.verification.evidence.queries import Head, Scope
@@ -23,9 +24,9 @@ def of_project(code: str) -> Any:
     return _sent(code, code)
 
 
-@bp.get("/evidence/<place>/<int:year>.zip")
+@bp.get("/evidence/<place>/<cycle:year>.zip")
 @allow("evidence.read")
-def of_cycle(place: str, year: int) -> Any:
+def of_cycle(place: str, year: Slug) -> Any:
     """Stream the evidence bundle of a community's cycle."""
     return _sent(f"{place}/{year}", f"{place}-{year}")
 

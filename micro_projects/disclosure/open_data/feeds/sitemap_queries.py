@@ -12,6 +12,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Log, LogEntry, Notice
 from micro_projects.extensions import db
+from micro_projects.kernel.batch import Slug, make_slug
 
 PART = 5000
 """The number of ids per sitemap part. The protocol allows 50,000 URLs."""
@@ -83,15 +84,15 @@ def disclosures(log: str, part: int) -> list[tuple[int, datetime]]:
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
-def cycles() -> list[tuple[str, int]]:
+def cycles() -> list[tuple[str, Slug]]:
     """Return (area code, year) of each cycle that has log entries, in one query."""
     told = select(LogEntry.log_id).where(LogEntry.subject_kind == "cycle", LogEntry.subject_id == Cycle.id)
     query = (
-        select(Place.code, Cycle.year)
+        select(Place.code, Cycle.year, Cycle.batch)
         .select_from(Cycle)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .join(Place, Place.id == SubjectRow.place_id)
         .where(told.exists())
-        .order_by(Place.code, Cycle.year)
+        .order_by(Place.code, Cycle.year, Cycle.batch)
     )
-    return [(row[0], row[1]) for row in db.session.execute(query)]
+    return [(row[0], make_slug(row[1], row[2])) for row in db.session.execute(query)]

@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from micro_projects.kernel.batch import make_slug
+
 ATTACHED = ("records.pb", "records.csv", "result.json", "round.json")
 """The names of entry parts that are a voting round's files."""
 
@@ -50,8 +52,9 @@ class Where:
     year: int
     base: str
     """The base URL, such as `https://host`, without a trailing slash."""
+    batch: int = 1
 
     @property
     def folder(self) -> str:
         """Return the URL prefix of the cycle's data files."""
-        return f"{self.base}/open-data/{self.place}/{self.year}"
+        return f"{self.base}/open-data/{self.place}/{make_slug(self.year, self.batch)}"

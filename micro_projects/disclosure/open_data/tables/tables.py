@@ -105,6 +105,8 @@ def table_json(data: Dataset, name: str) -> bytes:
             "table": name,
             "place": data.where.place,
             "year": data.where.year,
+            # Absent for a first batch: `verify` rebuilds the files of earlier bundles byte for byte.
+            **({"batch": data.where.batch} if data.where.batch > 1 else {}),
             "as_of": instant(data.newest) if data.told else None,
             "license": LICENCE.url,
             "dictionary": f"{data.where.base}/open-data/dictionary.json",

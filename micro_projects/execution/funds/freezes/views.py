@@ -12,6 +12,7 @@ from wtforms import SelectChoice
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds import offices
 from micro_projects.execution.funds.answering import answer, build_breadcrumbs, titles
@@ -21,6 +22,7 @@ from micro_projects.execution.funds.freezes import actions, queries, rules
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.pledges.queries import project
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none
@@ -28,13 +30,13 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
 
-@bp.route("/c/<place>/<int:year>/money/freezes/new", methods=["GET", "POST"])
+@bp.route("/c/<place>/<cycle:year>/money/freezes/new", methods=["GET", "POST"])
 @allow("funds.ask_freeze")
-def new_freeze(place: str, year: int) -> Any:
+def new_freeze(place: str, year: Slug) -> Any:
     """Show and handle the form for recording an order to freeze a cycle's or project's funds."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskFreeze()
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
-    whole = _("%(year)d年的全部资金，包括各个项目的", year=year)
+    whole = _("%(cycle)s的全部资金，包括各个项目的", cycle=format_period(year))
     offered = {cycle.code: whole} | titles(cycle.id)
     form.of.choices = [SelectChoice(code, label) for code, label in offered.items()]
 
@@ -57,9 +59,9 @@ def new_freeze(place: str, year: int) -> Any:
     )
 
 
-@bp.get("/c/<place>/<int:year>/money/freezes/<int:number>")
+@bp.get("/c/<place>/<cycle:year>/money/freezes/<int:number>")
 @allow("funds.read")
-def freeze(place: str, year: int, number: int) -> Any:
+def freeze(place: str, year: Slug, number: int) -> Any:
     """Show a court or audit freeze of funds; until it is confirmed, only district and finance staff can see it."""
     community, cycle, who = places.place(place), cycles.cycle(place, year), get_actor_or_none()
     row, kind, code = queries.one(cycle.id, number)
@@ -88,9 +90,9 @@ def _confirms(who: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
     return waits and offices.may_confirm(who, cycle.path, "district", asked_by or 0)
 
 
-@bp.route("/c/<place>/<int:year>/money/freezes/<int:number>/thaw", methods=["GET", "POST"])
+@bp.route("/c/<place>/<cycle:year>/money/freezes/<int:number>/thaw", methods=["GET", "POST"])
 @allow("funds.ask_freeze")
-def ask_thaw(place: str, year: int, number: int) -> Any:
+def ask_thaw(place: str, year: Slug, number: int) -> Any:
     """Show and handle the form for recording the document that lifts a freeze."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskThaw()
     row = queries.one(cycle.id, number).freeze
@@ -114,9 +116,9 @@ STEPS: dict[str, Callable[[Actor, Cycle, MoneyFreeze, datetime], None]] = {
 }
 
 
-@bp.post("/c/<place>/<int:year>/money/freezes/<int:number>/<any(confirm, decline, keep, lift):step>")
+@bp.post("/c/<place>/<cycle:year>/money/freezes/<int:number>/<any(confirm, decline, keep, lift):step>")
 @allow("funds.confirm_freeze")
-def decide_freeze(place: str, year: int, number: int, step: str) -> Any:
+def decide_freeze(place: str, year: Slug, number: int, step: str) -> Any:
     """Confirm or reject a recorded freeze or its lifting, according to `step`, and redirect back."""
     with publish() as at:
         cycle = cycles.cycle(place, year)

@@ -6,7 +6,7 @@ from collections import Counter
 from dataclasses import dataclass
 
 from micro_projects.execution.funds.statement.adding_up import Statement
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 
 FREE = ("pool", "reserved", "variation_reserve", "urgent_reserve")
 BOUND = ("committed", "contracted")
@@ -14,7 +14,7 @@ BOUND = ("committed", "contracted")
 
 @dataclass(frozen=True, slots=True)
 class Totals:
-    """A cycle's money by four sources and seven uses. Each group adds up to `total`."""
+    """A cycle's money by source and by use. Each group adds up to `total`."""
 
     opening: Money
     top_ups: Money
@@ -31,11 +31,15 @@ class Totals:
     """To the treasury."""
     refunded: Money
     """To contributors."""
+    from_batches: Money = ZERO
+    """A source: received from the year's other batches, net. Zero for a whole year."""
+    to_batches: Money = ZERO
+    """A use: passed to the year's other batches, net. Zero for a whole year."""
 
     @property
     def public(self) -> Money:
-        """The cycle's public money: the opening grant, top-ups and the carry-over from earlier years."""
-        return self.opening + self.top_ups + self.brought
+        """The cycle's public money: the opening grant, top-ups, the carry-over and transfers from other batches."""
+        return self.opening + self.top_ups + self.brought + self.from_batches
 
     @property
     def total(self) -> Money:
@@ -49,6 +53,7 @@ def compute_totals(statement: Statement) -> Totals:
     for act, _source, fen in statement.came_in():
         income[act] += fen
     balances = statement.balances
+    passed_on = balances.get("batch_out", 0) + balances.get("batch_in", 0)
     return Totals(
         opening=Money(income["open"]),
         top_ups=Money(income["top_up"]),
@@ -61,4 +66,6 @@ def compute_totals(statement: Statement) -> Totals:
         carried=Money(balances["carried"]),
         returned=Money(balances["returned"]),
         refunded=Money(statement.given_back()),
+        from_batches=Money(max(0, -passed_on)),
+        to_batches=Money(max(0, passed_on)),
     )

@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.labels import format_period
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds import rules
 from micro_projects.execution.funds.answering import build_breadcrumbs, titles
@@ -23,6 +24,7 @@ from micro_projects.execution.funds.statement.words import (
     used,
     where,
 )
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money import Money
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -31,7 +33,7 @@ from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
 
 
-def _read(place: str, year: int) -> dict[str, Any]:
+def _read(place: str, year: Slug) -> dict[str, Any]:
     """Return the template context of a cycle's financial statement: as published for a closed year, otherwise as of
     now.
     """
@@ -52,9 +54,9 @@ def _read(place: str, year: int) -> dict[str, Any]:
     }
 
 
-@bp.get("/c/<place>/<int:year>/money/statement")
+@bp.get("/c/<place>/<cycle:year>/money/statement")
 @allow("funds.read")
-def statement(place: str, year: int) -> Any:
+def statement(place: str, year: Slug) -> Any:
     """Show a cycle's annual financial statement."""
     read = _read(place, year)
     made: Statement = read["made"]
@@ -73,14 +75,14 @@ def statement(place: str, year: int) -> Any:
     )
 
 
-@bp.get("/c/<place>/<int:year>/money/statement.pdf")
+@bp.get("/c/<place>/<cycle:year>/money/statement.pdf")
 @allow("funds.read")
-def statement_pdf(place: str, year: int) -> Any:
+def statement_pdf(place: str, year: Slug) -> Any:
     """Return a cycle's annual financial statement as a PDF."""
     return documents.send_pdf(lambda: _document(_read(place, year), year), f"{place}-{year}-money")
 
 
-def _document(read: dict[str, Any], year: int) -> Document:
+def _document(read: dict[str, Any], year: Slug) -> Document:
     """Build the printable financial statement of a cycle, final or to date."""
     made: Statement = read["made"]
     sums, total = [(_("变动"), "text"), (_("金额"), "money")], (_("合计"), received(made))
@@ -115,5 +117,9 @@ def _document(read: dict[str, Any], year: int) -> Document:
         documents.table(_("全年按事由合计"), [sums[0], (_("转出和转入科目"), "text"), sums[1]], acts),
         documents.signatures([_("财务"), _("区专员"), _("日期")]),
     ]
-    title = _("%(year)d年资金决算", year=year) if closed else _("%(year)d年到现在为止的账", year=year)
+    title = (
+        _("%(cycle)s资金决算", cycle=format_period(year))
+        if closed
+        else _("%(cycle)s到现在为止的账", cycle=format_period(year))
+    )
     return Document(title, read["place"].name, read["cycle"].code, at, pieces)

@@ -6,10 +6,12 @@ from typing import Any
 
 from flask_babel import gettext as _
 
+from micro_projects.cycles.labels import format_period
 from micro_projects.execution.funds.statement.adding_up import Statement
 from micro_projects.execution.funds.statement.totals import BOUND as BOUND
 from micro_projects.execution.funds.statement.totals import FREE as FREE
-from micro_projects.execution.funds.statement.totals import compute_totals
+from micro_projects.execution.funds.statement.totals import Totals, compute_totals
+from micro_projects.kernel.batch import Slug, split_slug
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 
@@ -35,6 +37,7 @@ def used(made: Statement) -> list[tuple[str, Money]]:
         (_("质保金（到期再付）"), totals.retention),
         (_("已经安排给项目（还没有付）"), totals.committed),
         (_("还没有安排"), totals.unallocated),
+        (_("转给其他批次"), totals.to_batches),
         (_("结转到下一年"), totals.carried),
         (_("退回财政"), totals.returned),
         (_("退回居民和单位"), totals.refunded),
@@ -51,18 +54,28 @@ def describe_unconfirmed(grant: Money) -> str:
 
 def came_in(made: Statement) -> list[tuple[str, Money]]:
     """Return (label, amount) for each kind of income in the statement."""
-    return [(_(INCOME[act]), Money(fen)) for act, _source, fen in made.came_in()]
+    income = [(_(INCOME[act]), Money(fen)) for act, _source, fen in made.came_in() if act != "transfer_in"]
+    return income + _list_transfers(compute_totals(made))
 
 
-def where(made: Statement, year: int) -> str:
+def _list_transfers(totals: Totals) -> list[tuple[str, Money]]:
+    """Return the line for money received from other batches, if there is any."""
+    return [(_("其他批次转入"), totals.from_batches)] if totals.from_batches else []
+
+
+def where(made: Statement, year: Slug) -> str:
     """Return a sentence stating the year's total income and how it is currently used."""
     parts = used(made)
+    if not parts and split_slug(year)[1] > 1:
+        return str(_("这一批还没有用钱；表决前从全年还没有安排的资金里转入。"))
     if not parts:
         return str(_("本年度还没有启动，账上还没有钱。"))
     said = _("，").join(
         _("%(what)s%(sum)s", what=label[:1].lower() + label[1:], sum=sum_) for label, sum_ in parts
     )
-    return str(_("%(year)d年一共有%(sum)s：%(parts)s。", year=year, sum=received(made), parts=said))
+    return str(
+        _("%(cycle)s一共有%(sum)s：%(parts)s。", cycle=format_period(year), sum=received(made), parts=said)
+    )
 
 
 def picture(made: Statement) -> dict[str, Any] | None:
@@ -72,7 +85,7 @@ def picture(made: Statement) -> dict[str, Any] | None:
         return None
     given = Money(sum(one.public + one.others for one in made.projects))
     bound = Money(made.balances["contracted"]) + totals.retention + totals.paid
-    back = totals.carried + totals.returned + totals.refunded
+    back = totals.carried + totals.returned + totals.refunded + totals.to_batches
     return {
         "stages": [
             (_("资金合计"), totals.total, ""),
@@ -92,4 +105,5 @@ def sources(made: Statement) -> list[tuple[str, Money]]:
         (_("区财政拨款"), totals.opening + totals.top_ups),
         (_("上年结转"), totals.brought),
         (_("居民和单位出资"), totals.contributed),
+        *_list_transfers(totals),
     ]

@@ -139,6 +139,6 @@ def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
 
 def _tell(whom: set[int], text: str, cycle: Cycle, typed: Typed, now: datetime) -> None:
     """Notify the people in `whom` about the reversal of an income entry."""
-    page = f"/c/{cycle.code.rpartition('-')[0]}/{cycle.year}/money/strikes/{typed.first.posting.number}"
+    page = f"/c/{cycle.code.rpartition('-')[0]}/{cycle.slug}/money/strikes/{typed.first.posting.number}"
     words = build_message(text, code=typed.first.subject.code, amount=typed.amount)
     inbox.send_notification(whom, words, page, now, at_once=text in (TO_CONFIRM, NOBODY))

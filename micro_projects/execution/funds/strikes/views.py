@@ -17,6 +17,7 @@ from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.forms import WhyStrike
 from micro_projects.execution.funds.rules import ACT_WORDS
 from micro_projects.execution.funds.strikes import actions, queries, rules
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
 from micro_projects.web import context
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -26,9 +27,9 @@ from micro_projects.web.forms import Form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 
 
-@bp.get("/c/<place>/<int:year>/money/strikes")
+@bp.get("/c/<place>/<cycle:year>/money/strikes")
 @allow("funds.read")
-def strikes(place: str, year: int) -> Any:
+def strikes(place: str, year: Slug) -> Any:
     """List a cycle's reversible and reversed income entries, newest first, optionally for one project."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     about = request.args.get("project", "")
@@ -43,9 +44,9 @@ def strikes(place: str, year: int) -> Any:
     )
 
 
-@bp.get("/c/<place>/<int:year>/money/strikes/<int:number>")
+@bp.get("/c/<place>/<cycle:year>/money/strikes/<int:number>")
 @allow("funds.read")
-def strike(place: str, year: int, number: int) -> Any:
+def strike(place: str, year: Slug, number: int) -> Any:
     """Show an income entry, its reversal status and the actions open to the viewer."""
     cycle, who = cycles.cycle(place, year), get_actor_or_none()
     typed = queries.one(cycle.id, number)
@@ -66,7 +67,7 @@ def strike(place: str, year: int, number: int) -> Any:
     )
 
 
-def _trail(place: str, year: int) -> list[tuple[str, str]]:
+def _trail(place: str, year: Slug) -> list[tuple[str, str]]:
     """Return the breadcrumbs for the income reversal pages."""
     here = (_("记错了怎么办"), url_for("funds.strikes", place=place, year=year))
     return [*build_breadcrumbs(places.place(place), year), here]
@@ -74,7 +75,7 @@ def _trail(place: str, year: int) -> list[tuple[str, str]]:
 
 def _answer(
     place: str,
-    year: int,
+    year: Slug,
     number: int,
     act: str,
     form: Form,
@@ -110,9 +111,9 @@ def _answer(
     )
 
 
-@bp.route("/c/<place>/<int:year>/money/strikes/<int:number>/new", methods=["GET", "POST"])
+@bp.route("/c/<place>/<cycle:year>/money/strikes/<int:number>/new", methods=["GET", "POST"])
 @allow("funds.propose_strike")
-def propose_strike(place: str, year: int, number: int) -> Any:
+def propose_strike(place: str, year: Slug, number: int) -> Any:
     """Show and handle the form for proposing to reverse an income entry."""
     form = WhyStrike()
     return _answer(
@@ -124,9 +125,9 @@ def propose_strike(place: str, year: int, number: int) -> Any:
     )
 
 
-@bp.route("/c/<place>/<int:year>/money/strikes/<int:number>/confirm", methods=["GET", "POST"])
+@bp.route("/c/<place>/<cycle:year>/money/strikes/<int:number>/confirm", methods=["GET", "POST"])
 @allow("funds.confirm_strike")
-def confirm_strike(place: str, year: int, number: int) -> Any:
+def confirm_strike(place: str, year: Slug, number: int) -> Any:
     """Show and handle the second person's confirmation of a proposed reversal."""
     return _answer(
         *(place, year, number, "funds.confirm_strike", Form()),
@@ -137,9 +138,9 @@ def confirm_strike(place: str, year: int, number: int) -> Any:
     )
 
 
-@bp.route("/c/<place>/<int:year>/money/strikes/<int:number>/decline", methods=["GET", "POST"])
+@bp.route("/c/<place>/<cycle:year>/money/strikes/<int:number>/decline", methods=["GET", "POST"])
 @allow("funds.confirm_strike")
-def decline_strike(place: str, year: int, number: int) -> Any:
+def decline_strike(place: str, year: Slug, number: int) -> Any:
     """Show and handle the form for rejecting a proposed reversal."""
     form = WhyStrike()
     return _answer(

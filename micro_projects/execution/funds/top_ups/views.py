@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds import offices
 from micro_projects.execution.funds.answering import answer, build_breadcrumbs
@@ -16,6 +17,7 @@ from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.forms import RecordTopUp
 from micro_projects.execution.funds.top_ups import actions as top_up_actions
 from micro_projects.execution.funds.top_ups import queries, rules
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -23,9 +25,9 @@ from micro_projects.web.context import get_actor, get_actor_or_none
 from micro_projects.web.preview import publish
 
 
-@bp.route("/c/<place>/<int:year>/money/top-ups/new", methods=["GET", "POST"])
+@bp.route("/c/<place>/<cycle:year>/money/top-ups/new", methods=["GET", "POST"])
 @allow("funds.record_top_up")
-def new_top_up(place: str, year: int) -> Any:
+def new_top_up(place: str, year: Slug) -> Any:
     """Show and handle the form for recording a top-up."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), RecordTopUp()
     require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
@@ -40,16 +42,16 @@ def new_top_up(place: str, year: int) -> Any:
         do,
         url_for("funds.money", place=place, year=year),
         then=lambda number: url_for("funds.top_up", place=place, year=year, number=number),
-        title=_("登记%(year)d年的追加拨款", year=year),
+        title=_("登记%(cycle)s的追加拨款", cycle=format_period(year)),
         lede=_("照区里的拨款文件登记；另一个部门的同事确认以后，钱才进入年度资金，并且公开。"),
         label=_("登记，交另一个部门确认"),
         trail=build_breadcrumbs(community, year),
     )
 
 
-@bp.get("/c/<place>/<int:year>/money/top-ups/<int:number>")
+@bp.get("/c/<place>/<cycle:year>/money/top-ups/<int:number>")
 @allow("funds.read")
-def top_up(place: str, year: int, number: int) -> Any:
+def top_up(place: str, year: Slug, number: int) -> Any:
     """Show a top-up; until it is posted, only district and finance staff can see it."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     row, works = queries.one(cycle.id, number), _works(cycle)
@@ -74,9 +76,9 @@ def _works(cycle: Cycle) -> bool:
     return may(get_actor_or_none(), "funds.confirm_top_up", cycle.place_id, cycle.path)
 
 
-@bp.post("/c/<place>/<int:year>/money/top-ups/<int:number>/confirm")
+@bp.post("/c/<place>/<cycle:year>/money/top-ups/<int:number>/confirm")
 @allow("funds.confirm_top_up")
-def confirm_top_up(place: str, year: int, number: int) -> Any:
+def confirm_top_up(place: str, year: Slug, number: int) -> Any:
     """Confirm a top-up, posting it to the pool, and redirect to its page."""
     with publish() as at:
         cycle = cycles.cycle(place, year)
@@ -84,9 +86,9 @@ def confirm_top_up(place: str, year: int, number: int) -> Any:
     return redirect(url_for("funds.top_up", place=place, year=year, number=number), 303)
 
 
-@bp.post("/c/<place>/<int:year>/money/top-ups/<int:number>/decline")
+@bp.post("/c/<place>/<cycle:year>/money/top-ups/<int:number>/decline")
 @allow("funds.confirm_top_up")
-def decline_top_up(place: str, year: int, number: int) -> Any:
+def decline_top_up(place: str, year: Slug, number: int) -> Any:
     """Reject a recorded top-up and redirect to its page."""
     with publish() as at:
         cycle = cycles.cycle(place, year)

@@ -22,6 +22,7 @@ from micro_projects.disclosure.open_data import making
 from micro_projects.disclosure.open_data.tables.cells import restored
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED, Disclosure, Where
+from micro_projects.kernel.batch import split_slug
 from micro_projects.verification.verifying.case import Case, Entry
 from micro_projects.verification.verifying.report import (
     Broken,
@@ -196,14 +197,16 @@ def _where(of: str, given: Mapping[str, bytes]) -> Where:
     if not year:
         *parts, year, _number = of.split("-")
         place = "-".join(parts)
+    budget_year, batch = split_slug(year)
     return Where(
         place,
         unescape(said(r"<title>([^<\n]*)公示</title>") or said(r"X-WR-CALNAME:([^\r\n]*)公示期")),
         "",
         said(r'"id": "CN-PLACE-([^"]*)"'),
         said(r'"publisher": \{"name": "([^"]*)"'),
-        int(year),
+        budget_year,
         said(r'"dictionary": "([^"]*)/open-data/dictionary.json"'),
+        batch,
     )
 
 

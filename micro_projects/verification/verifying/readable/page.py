@@ -79,11 +79,13 @@ def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
     every = [_read_form(log.code, form) for log in logs for form in log.forms]
     history = [one for one in every if _is_history(one, project)]
     background = [one for one in every if not _is_history(one, project)]
-    place, _, year = scope.partition("/")
+    place, _, slug = scope.partition("/")
+    year, _, batch = slug.partition("B")
+    period = f"{year}年第{batch}批" if batch else f"{year}年"
     page = Template(TEMPLATE.read_text(encoding="utf-8")).substitute(
         revision=revision,
         title=escape(
-            f"{project} {_find_title(every, project)}" if project else f"{place} {year}年民生微实事"
+            f"{project} {_find_title(every, project)}" if project else f"{place} {period}民生微实事"
         ),
         count=len(history),
         history="\n".join(_render_step(one, vocabulary) for one in history),

@@ -1,0 +1,1 @@
+"""The budget that all batches of a year share."""

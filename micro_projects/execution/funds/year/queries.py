@@ -1,0 +1,79 @@
+"""Queries for a year's money across its batches."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+
+from sqlalchemy import ColumnElement, func, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.queries import select_year_ids
+from micro_projects.db.query_cache import get_alias
+from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds.freezes.queries import in_force
+from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.statement.adding_up import Moved, add_up
+from micro_projects.execution.funds.statement.totals import Totals, compute_totals
+from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
+
+
+def load_year_totals(place_id: int, year: int) -> Totals:
+    """Return the totals of a community's year, all batches together, in one query."""
+    found = _load_totals((SubjectRow.place_id == place_id) & (Cycle.year == year))
+    return found.get((place_id, year)) or compute_totals(add_up(()))
+
+
+def load_totals_by_year(place_ids: Sequence[int]) -> dict[tuple[int, int], Totals]:
+    """Return the totals of every opened year of these communities, by (community id, year), in one query."""
+    return _load_totals(SubjectRow.place_id.in_(place_ids))
+
+
+def _load_totals(condition: ColumnElement[bool]) -> dict[tuple[int, int], Totals]:
+    """Sum the postings of the matching cycles by year. Transfers between batches cancel out."""
+    debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
+    keys = (SubjectRow.place_id, Cycle.year, Posting.act, credit.kind, debit.kind)
+    query = (
+        select(*keys, func.sum(Posting.amount))
+        .select_from(SubjectRow)
+        .join(Cycle, Cycle.id == SubjectRow.id)
+        .join(Posting, Posting.cycle_id == Cycle.id)
+        .join(debit, debit.id == Posting.debit_id)
+        .join(credit, credit.id == Posting.credit_id)
+        .where(SubjectRow.kind == Cycle.KIND, condition)
+        .group_by(*keys)
+    )
+    moved: defaultdict[tuple[int, int], list[Moved]] = defaultdict(list)
+    for place_id, year, act, gives, receives, amount in db.session.execute(query):
+        moved[place_id, year].append(Moved("", act, gives, receives, amount.fen))
+    return {key: compute_totals(add_up(rows)) for key, rows in moved.items()}
+
+
+def list_other_batches(cycle_id: int) -> Sequence[Cycle]:
+    """Return the year's other batches, oldest first, except those whose money a court or auditor has frozen."""
+    query = select(Cycle).where(Cycle.id.in_(select_year_ids(cycle_id)), Cycle.id != cycle_id)
+    return db.session.scalars(query.where(~in_force(Cycle.id)).order_by(Cycle.batch)).all()
+
+
+def find_spare(cycle_id: int, kind: str) -> Money:
+    """Return how much a batch can pass on from a shared account. It keeps all that its own ballot could cost."""
+    balances = ledger.balances(cycle_id)
+    spare = balances.get(kind, ZERO)
+    if kind != "pool":
+        return spare
+    if reserved := balances.get("reserved", ZERO):
+        # Proposals that lost count too: they return to the ballot if the round is voided.
+        return spare + max(ZERO, reserved - ledger.sum_ballot_costs(cycle_id, *ledger.WAITING, "not_funded"))
+    return max(ZERO, spare - ledger.sum_ballot_costs(cycle_id, *ledger.WAITING)) if spare else ZERO
+
+
+def find_spare_elsewhere(cycle_id: int, kind: str) -> Money:
+    """Return how much a batch can draw from the other batches' accounts of this kind."""
+    return Money.sum(find_spare(other.id, kind) for other in list_other_batches(cycle_id))
+
+
+def find_available(cycle_id: int, kind: str) -> Money:
+    """Return how much a batch can spend from a shared account: its balance and what it can draw."""
+    return ledger.balance(cycle_id, kind) + find_spare_elsewhere(cycle_id, kind)
