@@ -53,7 +53,7 @@ def _open_year(place_id: int, now: datetime) -> Select[Cycle, Phase]:
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
         .where(SubjectRow.place_id == place_id, Cycle.state == "open")
-        .order_by(asks(now).desc(), Cycle.year.desc())
+        .order_by(asks(now).desc(), Cycle.ordinal.desc())
         .limit(1)
     )
 

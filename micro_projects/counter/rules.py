@@ -34,7 +34,9 @@ TOO_MANY_LINES = Refusal(
     N_("请分几次登记，每次一张签名表。"),
     422,
 )
-_OF_SUBJECT = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}?-2[01]\d\d((?:-[A-Z0-9.]+)*)", re.IGNORECASE)
+_OF_SUBJECT = re.compile(
+    r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}?-2[01]\d\d(?:B\d+)?((?:-[A-Z0-9.]+)*)", re.IGNORECASE
+)
 """The code of a proposal, project, round or notice, as it stands on paper: ``FT-LH-2026-001``."""
 _WITHOUT_YEAR = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}-[A-Z]\d+(?:-\d+)?", re.IGNORECASE)
 """A code without a year, as of a service request or need: ``FT-LH-M7``."""

@@ -7,6 +7,7 @@ from datetime import datetime
 from micro_projects.execution import desk_queries
 from micro_projects.execution.project import award_queries
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.batch import parse_slug
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 
@@ -54,7 +55,7 @@ def _page(row: desk_queries.Row) -> tuple[str, dict[str, str | int]]:
         return "projects.speaker", {"credit_code": row.code}
     if row.what == "confirm_strike":
         place, year, _number = row.code.rsplit("-", 2)
-        return "funds.strike", {"place": place, "year": int(year), "number": int(row.title)}
+        return "funds.strike", {"place": place, "year": parse_slug(year), "number": int(row.title)}
     if row.what == "confirm_reversal":
         return "projects.payment", {"code": row.code, "number": int(row.title)}
     return "projects.project", {"code": row.code}

@@ -14,6 +14,7 @@ from micro_projects.execution.funds import rules as ledger_rules
 from micro_projects.execution.pages import project_page
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project.machine import STATES, TONES
+from micro_projects.kernel.batch import Slug
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -41,9 +42,9 @@ def postings(code: str) -> Any:
     )
 
 
-@bp.get("/c/<place>/<int:year>/projects")
+@bp.get("/c/<place>/<cycle:year>/projects")
 @allow("project.read")
-def projects(place: str, year: int) -> Any:
+def projects(place: str, year: Slug) -> Any:
     """List a cycle's projects with their progress, paginated."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     rows = page_queries.listed(cycle.id, now(), paging.after_id(), paging.SIZE + 1)

@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from micro_projects.community.places.models import Place
+from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
 from micro_projects.front.links import link
 from micro_projects.front.queries import AtHand, by_state
@@ -42,14 +43,14 @@ def desks(
     for one in earlier:
         if not deciding and one.id not in decided and (deciding := _deciding(by_state(one.id))):
             talks = one
-    builds = at_hand.running_year or at_hand.project_year or (cycle.year if cycle else 0)
+    builds = at_hand.running_year or at_hand.project_year or (cycle.slug if cycle else 0)
     every = (
         Desk(
             _("议事决策"),
             ngettext("%(num)d件提案在议", "%(num)d件提案在议", deciding)
             if deciding
             else _("现在没有在议的提案"),
-            link("proposals.listing", place=place.code, year=talks.year) if talks else "",
+            link("proposals.listing", place=place.code, year=talks.slug) if talks else "",
         ),
         Desk(
             _("服务执行"),
@@ -82,7 +83,13 @@ def desks(
 def _describe_projects(at_hand: AtHand) -> str:
     """Return a short summary of the community's projects in progress."""
     if at_hand.running_years > 1:  # the link opens only one year's list
-        return str(_("%(num)d个项目在办，看%(year)d年的", num=at_hand.projects, year=at_hand.running_year))
+        return str(
+            _(
+                "%(num)d个项目在办，看%(cycle)s的",
+                num=at_hand.projects,
+                cycle=format_period(at_hand.running_year),
+            )
+        )
     if at_hand.projects:
         return str(ngettext("%(num)d个项目在办", "%(num)d个项目在办", at_hand.projects))
     return str(_("现在没有在办的，看办过的") if at_hand.project_year else _("还没有项目"))

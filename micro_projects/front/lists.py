@@ -28,9 +28,9 @@ def of_cycle(place: Place, cycle: Cycle) -> list[tuple[str, list[tuple[str, str]
 def _ways(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[Way]]]:
     """Return (topic, [(label, endpoint, URL arguments)]) for all list pages of a community's cycle."""
     of: dict[str, str | int] = {"place": place.code}
-    year = of | {"year": cycle.year}
+    year = of | {"year": cycle.slug}
     data: list[Way] = [
-        (_("工作成效：年度数据"), "neighbourhood.indicators", year),
+        (_("工作成效：年度数据"), "neighbourhood.indicators", of | {"year": cycle.year}),
         (_("开放数据"), "open_data.cycle", year),
     ]
     return [

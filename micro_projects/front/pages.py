@@ -32,6 +32,7 @@ from micro_projects.front.place_names import called
 from micro_projects.front.progress import Open, Progress, notice_line, open_to, progress
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require_found
 from micro_projects.proposals.listing.queries import counts_and_stopped
@@ -237,10 +238,10 @@ def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
         "roll": at_hand.roll,
         "cycles": [
             {
-                "title": _("%(year)d年度", year=y.cycle.year),
+                "title": y.cycle.label,
                 "state": _(CYCLE_STATES[y.cycle.state]),
-                "pool": Money(y.cycle.pack.pool),
-                "url": link("front.cycle", place=place.code, year=y.cycle.year),
+                "pool": Money(y.cycle.pack.pool) if y.cycle.batch == 1 else None,
+                "url": link("front.cycle", place=place.code, year=y.cycle.slug),
             }
             for y in years
         ],
@@ -376,20 +377,22 @@ def _by_state(cycle_id: int, resolve_by: str) -> list[tuple[str, int]]:
     return [(_(word), n) for word, n in (*lines, (STEPS["proposal.stop"], len(stopped))) if n]
 
 
-def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str, Any]:
+def cycle(place: Place, year: Slug, who: Actor | None, now: datetime) -> dict[str, Any]:
     """Return the template context of a cycle's page.
 
     Raises `Refused` (404) if the community has no cycle that year.
     """
-    years = {y.cycle.year: y for y in queries.cycles_of(place.id)}
+    years = {y.cycle.slug: y for y in queries.cycles_of(place.id)}
     own = require_found(years.get(year), NO_CYCLE)
     shown = queries.notices([own.cycle.id], place.path, now)
     sessions, rounds = queries.meetings(place.path, now)
     line = progress(place, own, shown, rounds, now)
     pack = own.cycle.pack
-    compared = next((y.cycle for y in years.values() if y.cycle.year < year and y.cycle.pack_hash), None)
+    earlier = [y.cycle for y in years.values() if y.cycle.ordinal < own.cycle.ordinal]
+    later = [y.cycle for y in years.values() if y.cycle.ordinal > own.cycle.ordinal]
+    compared = next((one for one in earlier if one.pack_hash), None)
     last = compared.pack if compared else None
-    under_way = any(n > year and y.cycle.state in ("planned", "moved", "open") for n, y in years.items())
+    under_way = any(one.state in ("planned", "moved", "open") for one in later)
     return {
         "place": place,
         "line": line,
@@ -411,6 +414,5 @@ def cycle(place: Place, year: int, who: Actor | None, now: datetime) -> dict[str
         "rules": folded(own.cycle, compared),
         "compared": compared,
         "lists": lists.of_cycle(place, own.cycle),
-        "before": link("front.cycle", place=place.code, year=year - 1) if year - 1 in years else "",
-        "after": link("front.cycle", place=place.code, year=year + 1) if year + 1 in years else "",
+        "adjacent": [*later[-1:], *earlier[:1]],
     }

@@ -55,7 +55,7 @@ class Progress:
     @property
     def url(self) -> str:
         """The URL of the cycle's page."""
-        return link("front.cycle", place=self.place.code, year=self.cycle.year)
+        return link("front.cycle", place=self.place.code, year=self.cycle.slug)
 
 
 def progress(
@@ -208,7 +208,7 @@ def _pages(place: Place, now_at: Progress | None, sessions: Sequence[CouncilSess
     }
     if now_at is None:
         return pages
-    year = {"place": place.code, "year": now_at.cycle.year}
+    year = {"place": place.code, "year": now_at.cycle.slug}
     notice = current_notice(now_at)
     return pages | {
         "open": link("cycles.opening", **year),

@@ -37,6 +37,7 @@ from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.kernel.batch import Slug, ordinal_to_slug
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import HOLDING
 from micro_projects.proposals.listing.models import ProposalCount
@@ -63,7 +64,7 @@ def newest_cycles(place_ids: Sequence[int]) -> dict[int, Year]:
 @built_once
 def _newest(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
     """Build the query for each community's open or else newest cycle, joined to its phases."""
-    rank = Cycle.year + case((Cycle.state == "open", 10_000), else_=0)
+    rank = Cycle.ordinal + case((Cycle.state == "open", 10**9), else_=0)
     newest = (
         select(SubjectRow.place_id, func.max(rank).label("rank"))
         .join(Cycle, Cycle.id == SubjectRow.id)
@@ -103,7 +104,7 @@ def _with_phases() -> Select[Cycle, Phase]:
     """Build the base query for cycles joined to their phases, newest first."""
     query = select(Cycle, Phase).join(SubjectRow, SubjectRow.id == Cycle.id)
     query = query.where(SubjectRow.kind == Cycle.KIND).options(contains_eager(Cycle.subject))
-    return query.join(Phase, Phase.cycle_id == Cycle.id).order_by(Cycle.year.desc(), Cycle.id)
+    return query.join(Phase, Phase.cycle_id == Cycle.id).order_by(Cycle.ordinal.desc(), Cycle.id)
 
 
 def _years(query: Select[Cycle, Phase], given: dict[str, Any]) -> list[Year]:
@@ -241,18 +242,20 @@ class AtHand(NamedTuple):
     """Unfinished projects of any year."""
     matters: int
     """Service requests that are unanswered or whose answer is unconfirmed."""
-    running_year: int = 0
-    """The newest year with a project under way; 0 if there is none."""
-    project_year: int = 0
-    """The newest year with any project; 0 if there is none."""
+    running_year: Slug = 0
+    """The newest cycle with a project under way; 0 if there is none."""
+    project_year: Slug = 0
+    """The newest cycle with any project; 0 if there is none."""
     running_years: int = 0
-    """How many years have a project under way."""
+    """How many cycles have a project under way."""
 
 
 def at_hand(cycle_id: int, place_id: int) -> AtHand:
     """Return a community's headline counts (proposals, roll, projects, service requests) in one query."""
     found = {row[0]: row[1] for row in db.session.execute(*_at_hand(cycle_id, place_id))}
     names = ("roll", "projects", "matters", "running_year", "project_year", "running_years")
+    for name in (".running_year", ".project_year"):
+        found[name] = found[name] and ordinal_to_slug(found[name])
     others = [found.pop(f".{name}", 0) or 0 for name in names]
     return AtHand(found, *others)
 
@@ -273,7 +276,7 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
     )
     matters = select(literal(".matters"), func.count(Matter.id)).join(SubjectRow, SubjectRow.id == Matter.id)
     running = Project.state.not_in(PROJECT.finals)
-    newest = func.max(Cycle.year)
+    newest = func.max(Cycle.ordinal)
 
     def select_years(name: str, aggregate: ColumnElement[int]) -> Select[str, int]:
         """Build the query for an aggregate of the cycle years of the community's projects, labelled `name`."""
@@ -288,7 +291,7 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
         matters.where(here, SubjectRow.kind == Matter.KIND, Matter.state.in_(HOLDING)),
         select_years(".running_year", newest).where(running),
         select_years(".project_year", newest),
-        select_years(".running_years", func.count(Cycle.year.distinct())).where(running),
+        select_years(".running_years", func.count(Cycle.id.distinct())).where(running),
     )
 
 

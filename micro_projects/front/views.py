@@ -13,6 +13,7 @@ from micro_projects.founding.queries import is_founded
 from micro_projects.front import desks, easy, pages, queries
 from micro_projects.front.blueprint import bp
 from micro_projects.front.frame import SIZE_COOKIE
+from micro_projects.kernel.batch import Slug
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.i18n.locale import COOKIE, LOCALES
@@ -38,17 +39,17 @@ def community(place: str) -> Any:
     return render_template("front/community.html", **pages.community(found, get_actor_or_none(), now()))
 
 
-@bp.get("/c/<place>/<int:year>")
+@bp.get("/c/<place>/<cycle:year>")
 @allow("front.read")
-def cycle(place: str, year: int) -> Any:
+def cycle(place: str, year: Slug) -> Any:
     """Show a cycle's page: stages and dates, rules, budget and links."""
     found = places.community(place)
     return render_template("front/cycle.html", **pages.cycle(found, year, get_actor_or_none(), now()))
 
 
-@bp.get("/c/<place>/<int:year>/proof")
+@bp.get("/c/<place>/<cycle:year>/proof")
 @allow("front.read")
-def cycle_proof(place: str, year: int) -> Any:
+def cycle_proof(place: str, year: Slug) -> Any:
     """Show the hash of a cycle's rules and links to its evidence, for independent verification."""
     found = places.community(place)
     own = cycles.cycle(place, year)

@@ -11,6 +11,7 @@ from micro_projects.community.files.preparing import taken
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals import late
@@ -60,9 +61,9 @@ def submitted_meanwhile() -> Any:
     return redirect(url_for("proposals.receipt", code=became), 303)
 
 
-@bp.get("/c/<place>/<int:year>/proposals/new")
+@bp.get("/c/<place>/<cycle:year>/proposals/new")
 @allow("proposal.draft")
-def new(place: str, year: int) -> Any:
+def new(place: str, year: Slug) -> Any:
     """Show the form for a new draft, optionally prefilled from an earlier one.
 
     Refuses once the proposal period is over.
@@ -78,9 +79,9 @@ def new(place: str, year: int) -> Any:
     return _draft_page(form, place, year)
 
 
-@bp.post("/c/<place>/<int:year>/proposals/new")
+@bp.post("/c/<place>/<cycle:year>/proposals/new")
 @allow("proposal.draft")
-def new_post(place: str, year: int) -> Any:
+def new_post(place: str, year: Slug) -> Any:
     """Create a draft, then redirect to it or, with the "next" button, to the submission page."""
     form, cycle = DraftForm(), cycles.cycle(place, year)
     if late.over(cycle, now()):
@@ -138,7 +139,7 @@ def _prices(form: DraftForm, path: str) -> Any:
     )
 
 
-def _draft_page(form: Any, place: str, year: int, extra: Any = (), told: Any = "") -> str:
+def _draft_page(form: Any, place: str, year: Slug, extra: Any = (), told: Any = "") -> str:
     """Render the new draft form with error lines `extra` and price guidance `told`."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     return render_template(
@@ -397,7 +398,7 @@ def _appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
 def carry(code: str) -> Any:
     """Carry a deferred proposal into the community's next cycle."""
     proposal = queries.by_code(code)
-    later = page_queries.next_cycle(proposal.place_id, queries.cycle_of(proposal).year)
+    later = page_queries.next_cycle(proposal.place_id, queries.cycle_of(proposal).slug)
     cycle = require_found(later, rules.NO_NEXT_CYCLE)
     photos = photo_actions.copies(get_actor(), proposal)
     with taken(*(photo for photo, _shows in photos)), publish() as at:

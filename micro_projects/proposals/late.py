@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.rules import window_open
+from micro_projects.kernel.batch import Slug
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.text_fields import SAID, Text
@@ -33,7 +34,7 @@ def leave(proposal: Proposal, now: datetime) -> None:
         abort(redirect(url_for("proposals.proposal", code=proposal.code), 303))
 
 
-def again(proposal: Proposal, year: int, now: datetime) -> Cycle | None:
+def again(proposal: Proposal, year: Slug, now: datetime) -> Cycle | None:
     """Return the community's next cycle after `year` if it accepts proposals now, otherwise None."""
     following = page_queries.next_cycle(proposal.place_id, year)
     window = cycles.phases(following.id)["proposing"] if following else None
@@ -45,7 +46,7 @@ def page(words: Text, cycle: Cycle, now: datetime, kept: Proposal | None = None)
 
     `kept` is the stored draft, if any.
     """
-    following = page_queries.next_cycle(cycle.place_id, cycle.year)
+    following = page_queries.next_cycle(cycle.place_id, cycle.slug)
     said = [(_(about.label), getattr(words, name)) for name, about in SAID.items()]
     if words.estimate:
         said.append((_("估算"), str(words.estimate)))

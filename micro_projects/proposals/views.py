@@ -12,6 +12,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import KINDS
 from micro_projects.disclosure.objections import holds
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import clean_line
 from micro_projects.proposals import due_queries, late
@@ -47,9 +48,9 @@ WORDS = {
 """Label tables passed to this package's templates."""
 
 
-@bp.get("/c/<place>/<int:year>/proposals")
+@bp.get("/c/<place>/<cycle:year>/proposals")
 @allow("proposal.read")
-def listing(place: str, year: int) -> Any:
+def listing(place: str, year: Slug) -> Any:
     """List a cycle's proposals, with filters, search and a map."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     group, kind = request.args.get("part", ""), request.args.get("kind", "")
@@ -88,7 +89,7 @@ def listing(place: str, year: int) -> Any:
     )
 
 
-def _parts(place: str, year: int, group: str, kind: str, counts: dict[str, int]) -> list[Any]:
+def _parts(place: str, year: Slug, group: str, kind: str, counts: dict[str, int]) -> list[Any]:
     """Return the status filter tabs of a cycle's proposal list as (label with count, URL, whether selected)."""
 
     def to(part: str | None) -> str:
@@ -109,7 +110,7 @@ def _parts(place: str, year: int, group: str, kind: str, counts: dict[str, int])
     ]
 
 
-def _sorts(place: str, year: int, group: str, kind: str) -> list[Any]:
+def _sorts(place: str, year: Slug, group: str, kind: str) -> list[Any]:
     """Return the kind filter tabs of a cycle's proposal list as (label, URL, whether selected)."""
 
     def to(sort: str | None) -> str:
@@ -162,7 +163,7 @@ def proposal(code: str) -> Any:
         told=showing.told(life),
         open_acts=open_acts,
         authors_states=(*rules.BEFORE_BALLOT, "screened_out"),
-        again=late.again(p, sheet.cycle.year, at) if open_acts.own and showing.unsent(sheet, at) else None,
+        again=late.again(p, sheet.cycle.slug, at) if open_acts.own and showing.unsent(sheet, at) else None,
         life=life,
         appeal_until=queries.appeal_until(p) if sheet.appeal else None,
         office_until=due_queries.with_office([p.id]).get(p.id) if sheet.appeal else None,

@@ -7,6 +7,7 @@ from typing import Any
 from flask import redirect, render_template, url_for
 
 from micro_projects.community.places import queries as places
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting import round_course, round_panels
 from micro_projects.voting.ballots import map as ballot_map
@@ -29,9 +30,9 @@ from micro_projects.web.pdf import documents
 from micro_projects.web.preview import publish
 
 
-@bp.get("/c/<place>/<int:year>/rounds")
+@bp.get("/c/<place>/<cycle:year>/rounds")
 @allow("round.read")
-def index(place: str, year: int) -> Any:
+def index(place: str, year: Slug) -> Any:
     """List a community's rounds for a year, and its imported rounds."""
     community = places.place(place)
     rounds = [*queries.listed(community.id, year), *queries.imported(community.id)]

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from werkzeug.routing import IntegerConverter, Map
+from werkzeug.routing import BaseConverter, IntegerConverter, Map
 
+from micro_projects.kernel.batch import LATER_BATCH, Slug
 from micro_projects.kernel.text import normalize_width
 
 LARGEST = 2**31 - 1
@@ -35,4 +36,15 @@ class _Number(IntegerConverter):
         super().__init__(map, *args, **{"max": LARGEST, **kwargs})
 
 
-CONVERTERS = {"int": _Number}
+class _CycleSlug(BaseConverter):
+    """Matches a year (``2026``) or one of its later batches (``2026B2``)."""
+
+    regex = f"(?:{LATER_BATCH}|[0-9]{{1,4}})"
+    weight = IntegerConverter.weight
+
+    def to_python(self, value: str) -> Slug:
+        """Return a plain year as an integer."""
+        return int(value) if value.isdigit() else value
+
+
+CONVERTERS = {"int": _Number, "cycle": _CycleSlug}

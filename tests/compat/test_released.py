@@ -22,8 +22,11 @@ def released(what: str) -> dict[str, list[str]]:
 
 
 def test_every_route_takes_its_method_under_its_name(app: Flask) -> None:
+    # The cycle converter matches every year, and later batches too.
     there = {
-        (r.rule, f"{method}={r.endpoint}") for r in app.url_map.iter_rules() for method in r.methods or ()
+        (r.rule.replace("<cycle:", "<int:"), f"{method}={r.endpoint}")
+        for r in app.url_map.iter_rules()
+        for method in r.methods or ()
     }
     assert {(rule, one) for rule, every in released("routes").items() for one in every} - there == set()
 

@@ -113,7 +113,7 @@ def _filled(rule: Rule, ask: Callable[[str], str | None]) -> str | None:
         value = COMMUNITY if name == "place" else ask(_statement(rule.endpoint, name))
         if value is None:
             return None
-        for converter in ("", "int:", "path:"):
+        for converter in ("", "int:", "cycle:", "path:"):
             path = path.replace(f"<{converter}{name}>", value)
     return path + _ASKED.get(rule.endpoint, "")
 

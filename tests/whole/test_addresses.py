@@ -34,7 +34,7 @@ def test_no_number_is_a_fault(app: Flask, login: str, monkeypatch: pytest.Monkey
     client.inspect = False  # type: ignore[attr-defined]
     if login:
         client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
-    with_number = {r.endpoint for r in app.url_map.iter_rules() if "<int:" in r.rule}
+    with_number = {r.endpoint for r in app.url_map.iter_rules() if "<int:" in r.rule or "<cycle:" in r.rule}
     walked = paged = 0
     for endpoint, path in addresses(app):
         if path is None or endpoint == "front.readyz":

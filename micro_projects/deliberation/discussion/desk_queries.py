@@ -95,7 +95,7 @@ def _agendas(actor: Actor, now: datetime) -> list[DeskItem]:
         until = due_after(since, rules.AGENDA_DAYS)
         if now < until:
             cycle = cycles.by_id(cycle_id)
-            at = {"place": cycle.path.strip("/").rpartition("/")[2], "year": cycle.year}
+            at = cycle.url_args
             items.append(DeskItem(AGENDA, "deliberation.agenda_opinion", at, until, {"cycle": cycle.code}))
     return items
 

@@ -11,6 +11,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.discussion import actions, queries, rules
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.forms import AgendaForm
+from micro_projects.kernel.batch import Slug
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
@@ -18,16 +19,16 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
 
 
-@bp.get("/c/<place>/<int:year>/agenda-opinion")
+@bp.get("/c/<place>/<cycle:year>/agenda-opinion")
 @allow("deliberation.read")
-def agenda_opinion(place: str, year: int) -> Any:
+def agenda_opinion(place: str, year: Slug) -> Any:
     """Show the committee's opinion on a cycle's agenda, or its form while the period is open."""
     return _agenda_page(place, year, AgendaForm())
 
 
-@bp.post("/c/<place>/<int:year>/agenda-opinion")
+@bp.post("/c/<place>/<cycle:year>/agenda-opinion")
 @allow("deliberation.agenda_opinion")
-def agenda_opinion_post(place: str, year: int) -> Any:
+def agenda_opinion_post(place: str, year: Slug) -> Any:
     """Submit the committee's opinion on a cycle's agenda (P7)."""
     form, cycle = AgendaForm(), cycles.cycle(place, year)
     return handle_form(
@@ -39,7 +40,7 @@ def agenda_opinion_post(place: str, year: int) -> Any:
     )
 
 
-def _agenda_page(place: str, year: int, form: AgendaForm, extra: Any = ()) -> str:
+def _agenda_page(place: str, year: Slug, form: AgendaForm, extra: Any = ()) -> str:
     """Render the committee's opinion on a cycle's agenda, with the form while it can still be given."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     since = queries.agenda_since(cycle.id)

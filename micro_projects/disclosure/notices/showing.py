@@ -14,6 +14,7 @@ from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import pack_table
 from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.facts import view as facts_view
@@ -23,6 +24,7 @@ from micro_projects.disclosure.log import rules
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.log.queries import InNotice
+from micro_projects.kernel.batch import parse_slug
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import format_message
@@ -41,8 +43,8 @@ def title(notice: Notice) -> str:
     if notice.number > 1:
         name = str(_("%(kind)s（第%(n)d次）", kind=name, n=notice.number))
     place, _dash, year = notice.owner_code.rpartition("-")
-    if notice.kind in OF_A_YEAR and place and year.isdigit():
-        return str(_("%(year)s年%(kind)s", year=year, kind=name))
+    if notice.kind in OF_A_YEAR and place and parse_slug(year):
+        return str(_("%(cycle)s%(kind)s", cycle=format_period(year), kind=name))
     return f"{name} {notice.owner_code}"
 
 

@@ -78,6 +78,11 @@ class ProjectPage:
     """Whether the viewer has a conflict of interest in the project."""
 
     @property
+    def slug(self) -> str:
+        """The year and batch of the project's cycle, for URLs."""
+        return self.project.code.split("-")[-2]
+
+    @property
     def held(self) -> dict[str, Money]:
         """The project's ledger account balances by kind; an alias of `balances` for backward compatibility."""
         return self.balances

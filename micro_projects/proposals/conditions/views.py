@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.conditions import actions as condition_actions
@@ -44,9 +45,9 @@ SHOWN = {
 }
 
 
-@bp.get("/c/<place>/<int:year>/conditions")
+@bp.get("/c/<place>/<cycle:year>/conditions")
 @allow("proposal.read")
-def cycle_conditions(place: str, year: int) -> Any:
+def cycle_conditions(place: str, year: Slug) -> Any:
     """Show the ballot conditions of every proposal in a cycle that can still reach the ballot."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     rows = queries.of_cycle(cycle.id, condition_rules.OPEN)

@@ -324,7 +324,7 @@ def give_number(proposal: Proposal, cycle: Cycle, number: int, now: datetime) ->
     """Give a proposal its number, submission time and public code."""
     community = cycle.code.rpartition("-")[0]
     proposal.number, proposal.submitted_at = number, now
-    proposal.subject.code = rules.code(community, cycle.year, number)
+    proposal.subject.code = rules.code(community, cycle.slug, number)
     db.session.flush()
 
 

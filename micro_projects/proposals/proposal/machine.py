@@ -16,6 +16,10 @@ MACHINE = Machine(
         step("draft", "submit", "submitted", "resident worker", "P2"),
         step("draft", "withdraw", "withdrawn", "resident worker", "P2"),
         step("draft", "lapse", "lapsed", CLOCK, "P2"),
+        step("draft", "pool", "pooled", "resident worker", "P2"),
+        step("pooled", "admit", "submitted", CLOCK, "P2"),
+        step("pooled", "withdraw", "withdrawn", "resident worker", "P2"),
+        step("pooled", "lapse", "lapsed", CLOCK, "P2"),
         step("submitted", "second", "seconded", "resident worker", "P3"),
         step("submitted", "fail_seconding", "not_seconded", CLOCK, "P3"),
         step("seconded", "screen_in", "screened_in", "officer district", "P4"),
@@ -66,6 +70,7 @@ MACHINE = Machine(
 
 STATES = {
     "draft": N_("草稿"),
+    "pooled": N_("在项目库"),
     "submitted": N_("征集附议"),
     "seconded": N_("等待初审"),
     "not_seconded": N_("附议不足"),

@@ -34,6 +34,7 @@ from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.periods.queries import unaccounted
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
+from micro_projects.kernel.batch import Slug, slug_to_ordinal
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.due_queries import asking_limit, d3_let_go, round_over
@@ -293,7 +294,7 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             ~apart_from(judge_id) if judged else false(),
             case((Proposal.state.in_(("screened_in", "deliberating", "refused")), lost_days.newest())),
             case((Proposal.state == "deferred", round_over(Cycle.id))),
-            case((Proposal.state == "deferred", carry_until(named.place_id, Cycle.year))),
+            case((Proposal.state == "deferred", carry_until(named.place_id, Cycle.year, Cycle.batch))),
             case((Proposal.state == "deferred", deferral_queries.newest(JournalEntry.facts))),
             case((Proposal.state == "refused", asking_limit())),
             case((Proposal.state == inline_literal("deferred"), deferral_queries.objected())),
@@ -383,8 +384,10 @@ def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, Propos
     return require_found(rows.get(number), rules.NO_PROPOSAL), rows.get(number - 1)
 
 
-def next_cycle(place_id: int, after_year: int) -> Cycle | None:
+def next_cycle(place_id: int, after_year: Slug) -> Cycle | None:
     """Return the community's earliest open cycle after `after_year`, or None."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
-    query = query.where(SubjectRow.place_id == place_id, Cycle.year > after_year, Cycle.state == "open")
-    return db.session.scalar(query.order_by(Cycle.year).limit(1))
+    query = query.where(
+        SubjectRow.place_id == place_id, Cycle.ordinal > slug_to_ordinal(after_year), Cycle.state == "open"
+    )
+    return db.session.scalar(query.order_by(Cycle.ordinal).limit(1))

@@ -18,6 +18,7 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import db
+from micro_projects.kernel.batch import PER_YEAR
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.proposal import lost_days, rules
@@ -363,16 +364,17 @@ def may_yet_be_carried(proposal: Proposal, now: datetime) -> bool:
     """Return whether a deferred proposal can still be carried over, because the next proposal period has not ended."""
     if not waits_to_be_carried(proposal):
         return False
-    until = db.session.scalar(select(carry_until(proposal.place_id, cycle_of(proposal).year)))
+    cycle = cycle_of(proposal)
+    until = db.session.scalar(select(carry_until(proposal.place_id, cycle.year, cycle.batch)))
     return until is None or now < until
 
 
-def carry_until(place_id: Any, year: Any) -> ScalarSelect[datetime | None]:
-    """Build a subquery for the end of the proposal period of a community's first cycle after `year`; NULL until one
+def carry_until(place_id: Any, year: Any, batch: Any = 1) -> ScalarSelect[datetime | None]:
+    """Build a subquery for the end of the proposal period of a community's first cycle after this batch; NULL until one
     opens.
     """
     later, its, phase = get_alias(Cycle, "carry"), get_alias(SubjectRow, "carry"), get_alias(Phase, "carry")
     query = select(func.min(phase.ends_at)).where(phase.cycle_id == later.id, phase.name == "proposing")
-    query = query.where(its.id == later.id, its.place_id == place_id, later.year > year)
+    query = query.where(its.id == later.id, its.place_id == place_id, later.ordinal > year * PER_YEAR + batch)
     query = query.where(later.state.in_(("open", "ended")))
     return query.correlate_except(later, its, phase).scalar_subquery()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime, timedelta
 
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.proposals.proposal.text_fields import LONGEST_TEXT as LONGEST_TEXT
 from micro_projects.proposals.proposal.text_fields import NEEDED, OPEN_TO_STAFF
@@ -193,7 +194,7 @@ def survey_missing(organisation: str, kind: str, answers: int | None) -> bool:
     return bool(organisation) and kind == "service" and (answers or 0) < SURVEY_ANSWERS
 
 
-def code(community: str, year: int, number: int) -> str:
+def code(community: str, year: Slug, number: int) -> str:
     """Return a proposal's public code, such as ``FT-LH-2026-001``."""
     return f"{community}-{year}-{number:03d}"
 

@@ -191,7 +191,7 @@ def is_appeal_extended(sheet: ProposalPage, now: datetime) -> bool:
 def _may_carry(sheet: ProposalPage, now: datetime) -> bool:
     """Return whether the proposal can be carried into the next cycle now."""
     p = sheet.proposal
-    following = page_queries.next_cycle(p.place_id, sheet.cycle.year) if p.number is not None else None
+    following = page_queries.next_cycle(p.place_id, sheet.cycle.slug) if p.number is not None else None
     if following is None or not queries.waits_to_be_carried(p):
         return False
     window = cycles.phases(following.id)["proposing"]

@@ -163,7 +163,7 @@ def cycle_for(place_id: int, now: datetime) -> Cycle | None:
         .where(SubjectRow.place_id == place_id, Cycle.state == "open")
         .where(or_(Phase.ends_at.is_(None), Phase.ends_at > now))
     )
-    return db.session.scalar(query.order_by(Cycle.year).limit(1))
+    return db.session.scalar(query.order_by(Cycle.ordinal).limit(1))
 
 
 class Source(NamedTuple):

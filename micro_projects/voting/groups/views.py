@@ -9,6 +9,7 @@ from flask import redirect, render_template, url_for
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.groups import actions as group_actions
@@ -21,14 +22,14 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_write
 
 
-@bp.get("/c/<place>/<int:year>/groups")
+@bp.get("/c/<place>/<cycle:year>/groups")
 @allow("ballot.group")
-def groups(place: str, year: int) -> Any:
+def groups(place: str, year: Slug) -> Any:
     """List a cycle's exclusive groups, with the form to add one."""
     return _page(place, _own(place, year), GroupForm(formdata=None), None)
 
 
-def _own(place: str, year: int) -> Cycle:
+def _own(place: str, year: Slug) -> Cycle:
     """Return the cycle; raises `Refused` unless the user may manage its groups of mutually exclusive proposals."""
     cycle = cycles.cycle(place, year)
     require(may(get_actor(), "ballot.group", cycle.place_id, cycle.path), NOT_ALLOWED)
@@ -50,9 +51,9 @@ def _page(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) ->
     return (page, refused.refusal.status if refused else 422) if refused or form.errors else page
 
 
-@bp.post("/c/<place>/<int:year>/groups")
+@bp.post("/c/<place>/<cycle:year>/groups")
 @allow("ballot.group")
-def make_group(place: str, year: int) -> Any:
+def make_group(place: str, year: Slug) -> Any:
     """Create an exclusive group from the ticked proposals."""
     cycle, form = _own(place, year), GroupForm()
     return handle_form(
@@ -63,9 +64,9 @@ def make_group(place: str, year: int) -> Any:
     )
 
 
-@bp.post("/c/<place>/<int:year>/groups/<int:number>/end")
+@bp.post("/c/<place>/<cycle:year>/groups/<int:number>/end")
 @allow("ballot.ungroup")
-def end_group(place: str, year: int, number: int) -> Any:
+def end_group(place: str, year: Slug, number: int) -> Any:
     """Dissolve an exclusive group."""
     cycle = cycles.cycle(place, year)
     with begin_write() as at:

@@ -29,6 +29,7 @@ from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject
 from micro_projects.extensions import db
+from micro_projects.kernel.batch import Slug, slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds.casting_queries import (
@@ -261,11 +262,11 @@ def _result(round_id: int) -> Executable:
     )
 
 
-def listed(place_id: int, year: int) -> Sequence[Round]:
+def listed(place_id: int, year: Slug) -> Sequence[Round]:
     """Return the rounds of a community's cycle for `year`, newest first."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.join(Cycle, Cycle.id == SubjectRow.cycle_id)
-    query = query.where(SubjectRow.place_id == place_id, Cycle.year == year)
+    query = query.where(SubjectRow.place_id == place_id, Cycle.ordinal == slug_to_ordinal(year))
     return db.session.scalars(query.order_by(Round.id.desc())).all()
 
 

@@ -5,11 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 from flask import Response, render_template
-from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.rounds import pages
@@ -25,9 +26,9 @@ from micro_projects.web.formatting import get_place_name
 from micro_projects.web.transactions import begin_write
 
 
-@bp.get("/c/<place>/<int:year>/simulation")
+@bp.get("/c/<place>/<cycle:year>/simulation")
 @allow("round.simulate")
-def simulation_page(place: str, year: int) -> Any:
+def simulation_page(place: str, year: Slug) -> Any:
     """Show the form for choosing a round or file to simulate."""
     cycle = cycles.cycle(place, year)
     try:
@@ -37,9 +38,9 @@ def simulation_page(place: str, year: int) -> Any:
     return _page(place, cycle, SimulationForm(formdata=None), None, None)
 
 
-@bp.post("/c/<place>/<int:year>/simulation")
+@bp.post("/c/<place>/<cycle:year>/simulation")
 @allow("round.simulate")
-def simulate(place: str, year: int) -> Any:
+def simulate(place: str, year: Slug) -> Any:
     """Count the chosen round or file under every rule and show the comparison. Only an audit entry is stored."""
     cycle, form, by = cycles.cycle(place, year), SimulationForm(), get_actor()
     simulation.require_quiet(by, cycle.place_id, cycle.path)
@@ -54,9 +55,9 @@ def simulate(place: str, year: int) -> Any:
     return _page(place, cycle, form, found, None)
 
 
-@bp.get("/c/<place>/<int:year>/simulation/sample.pb")
+@bp.get("/c/<place>/<cycle:year>/simulation/sample.pb")
 @allow("round.simulate")
-def simulation_sample(place: str, year: int) -> Response:
+def simulation_sample(place: str, year: Slug) -> Response:
     """Download a sample Pabulib file."""
     answer = Response(simulation.SAMPLE, mimetype="text/plain")
     save_as(answer, "round.pb")
@@ -96,12 +97,12 @@ def _page(
     return render_template(
         "voting/simulation.html",
         place=place,
-        year=cycle.year,
+        year=cycle.slug,
         form=form,
         found=found,
         extra=format_refusal_lines(refused) if refused else [],
         crumbs=[
             (get_place_name(place), f"/c/{place.code}"),
-            (_("%(year)s年", year=cycle.year), f"/c/{place.code}/{cycle.year}"),
+            (format_period(cycle.slug), f"/c/{place.code}/{cycle.slug}"),
         ],
     )

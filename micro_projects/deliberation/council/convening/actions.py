@@ -148,7 +148,7 @@ def _new_session(
     about = [
         one for one in cycles.of_subjects([d.due.subject.id for d in due]).values() if one.state == "open"
     ]
-    cycle = max(about, key=lambda one: one.year) if about else cycles.current(place.id)
+    cycle = max(about, key=lambda one: one.ordinal) if about else cycles.current(place.id)
     subject = journal.new_subject("session", code, place.id, place.path, cycle.id if cycle else None)
     session = CouncilSession(
         id=subject.id,

@@ -16,6 +16,7 @@ from micro_projects.deliberation.discussion.comments.views import address
 from micro_projects.deliberation.discussion.photos import queries as photos
 from micro_projects.deliberation.discussion.questions import actions, queries
 from micro_projects.deliberation.discussion.questions import rules as own_rules
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.web import paging
@@ -76,9 +77,9 @@ def _answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
     )
 
 
-@bp.get("/c/<place>/<int:year>/questions")
+@bp.get("/c/<place>/<cycle:year>/questions")
 @allow("deliberation.read")
-def questions(place: str, year: int) -> Any:
+def questions(place: str, year: Slug) -> Any:
     """Show a cycle's unanswered questions, or all of them with ``?show=all``."""
     actor, cycle = get_actor_or_none(), cycles.cycle(place, year)
     everything = request.args.get("show") == "all"

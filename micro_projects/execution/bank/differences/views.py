@@ -19,6 +19,7 @@ from micro_projects.execution.bank.statements.line_words import ACTS
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.machine import PAYMENT_KINDS
+from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money_words import in_words
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import allow, may
@@ -32,9 +33,9 @@ MOST = 50
 """The maximum number of differences of each kind listed. Totals include all of them."""
 
 
-@bp.get("/c/<place>/<int:year>/bank")
+@bp.get("/c/<place>/<cycle:year>/bank")
 @allow("bank.read")
-def differences(place: str, year: int) -> Any:
+def differences(place: str, year: Slug) -> Any:
     """Show the public comparison of a cycle's ledger with the bank statements."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     compared = difference_queries.comparison(cycle)
