@@ -11,10 +11,10 @@ branch_labels = None
 depends_on = None
 
 ACCOUNTS = (
-    "'brought', 'carried', 'committed', 'contracted', 'contributed', 'grant', 'opening', 'paid', 'pool', 'reserved', "
+    "'brought', 'carried', 'committed', 'contracted', 'contributed', 'grant', 'paid', 'pool', 'reserved', "
     "'retention', 'returned', 'urgent_reserve', 'variation_reserve'"
 )
-SOURCES = "'brought', 'contributed', 'grant', 'opening'"
+SOURCES = "'brought', 'contributed', 'grant'"
 
 GUARDS = {
     "sqlite": [
