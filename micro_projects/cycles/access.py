@@ -7,6 +7,7 @@ ACTS = {
     "cycle.plan": role("moderator", "worker"),
     "cycle.carry": role("moderator"),
     "cycle.open": role("officer"),
+    "cycle.open_batch": role("moderator", "worker", "officer"),
     "cycle.postpone": THE_CLOCK,
     "cycle.end": THE_CLOCK,
 }

@@ -16,6 +16,7 @@ from micro_projects.cycles.pack import LABELS, Pack
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.batch import make_slug
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -24,12 +25,22 @@ Dates = dict[str, tuple[datetime, datetime | None]]
 """Phase name -> (earliest start, end). Only the proposing phase has an end."""
 
 
-def require_sound(place: Place, year: int, pack: Pack, dates: Dates, now: datetime) -> None:
-    """Validate a cycle plan. Raises `Refused` if the year already has a cycle, the phases are out of order, the
+def require_sound(
+    place: Place, year: int, pack: Pack, dates: Dates, now: datetime, *, batch: int = 1
+) -> None:
+    """Validate a cycle plan. Raises `Refused` if the batch already exists, the phases are out of order, the
     proposing window has passed or the rules are invalid.
     """
-    there = queries.find(place.code, year)
+    there = queries.find(place.code, make_slug(year, batch))
     require(there is None or there.state == "dropped", rules.CYCLE_EXISTS)
+    if batch > 1:
+        approved = get_latest_batch(place, year, now).pack
+        for name in rules.YEAR_RULES:
+            require(
+                getattr(pack, name) == getattr(approved, name), rules.YEAR_RULE_CHANGED, what=LABELS[name]
+            )
+        states = {one.state for one in queries.list_batches(place.id, year)}
+        require(states.isdisjoint(("planned", "moved")), rules.BATCH_PLANNED)
     proposing_end = dates["proposing"][1]
     order = [
         dates["proposing"][0],
@@ -42,26 +53,44 @@ def require_sound(place: Place, year: int, pack: Pack, dates: Dates, now: dateti
     require(not wrong, pack_rules.WRONG_PACK, what=LABELS[wrong[0].rule] if wrong else "")
 
 
-def plan(by: Actor, place: Place, year: int, pack: Pack, dates: Dates, now: datetime) -> Cycle:
+def plan(
+    by: Actor, place: Place, year: int, pack: Pack, dates: Dates, now: datetime, *, batch: int = 1
+) -> Cycle:
     """Create and return a planned cycle with its rules and phase dates, ready for the council's motion (C1).
 
     A cycle of that year which the council rejected is reused and submitted again.
     """
     permit(by, "cycle.plan", place.id, place.path)
-    require_sound(place, year, pack, dates, now)
-    dropped = queries.find(place.code, year)
+    require_sound(place, year, pack, dates, now, batch=batch)
+    return save_plan(by, place, year, batch, pack.frozen().decode(), dates, now)
+
+
+def get_latest_batch(place: Place, year: int, now: datetime) -> Cycle:
+    """Return the year's latest opened batch. Raises `Refused` if no further batch can follow it."""
+    opened = [one for one in queries.list_batches(place.id, year) if one.pack_hash]
+    require(opened, rules.NO_FIRST_BATCH)
+    require(now.astimezone(ZONE).year <= year, rules.YEAR_OVER, year=year)
+    return opened[-1]
+
+
+def save_plan(
+    by: Actor, place: Place, year: int, batch: int, pack_json: str, dates: Dates, now: datetime
+) -> Cycle:
+    """Store a planned cycle. The caller has checked the permission and the plan."""
+    dropped = queries.find(place.code, make_slug(year, batch))
     if dropped is not None:
         journal.apply_transition(dropped, MACHINE, "replan", by=by, at=now, year=year)
-        dropped.pack_json = pack.frozen().decode()
+        dropped.pack_json = pack_json
         db.session.execute(delete(Phase).where(Phase.cycle_id == dropped.id))
         _date(dropped, dates)
         return dropped
-    subject = journal.new_subject("cycle", f"{place.code}-{year}", place.id, place.path)
+    subject = journal.new_subject("cycle", f"{place.code}-{make_slug(year, batch)}", place.id, place.path)
     cycle = Cycle(
         id=subject.id,
         subject=subject,
         year=year,
-        pack_json=pack.frozen().decode(),
+        batch=batch,
+        pack_json=pack_json,
         pack_hash=None,
         state=MACHINE.start,
         state_since=now,
@@ -92,6 +121,12 @@ def decided(cycle_id: int, carried: bool, by: Actor, now: datetime) -> None:
 def open_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
     """Open a cycle that the council approved: freeze and hash its rules and emit `cycle_opened` (C1)."""
     permit(by, "cycle.open", cycle.place_id, cycle.path)
+    require(cycle.batch == 1 or now.astimezone(ZONE).year <= cycle.year, rules.YEAR_OVER, year=cycle.year)
+    start_cycle(by, cycle, now)
+
+
+def start_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
+    """Freeze an approved cycle's rules and announce it. The caller has checked the permission."""
     journal.apply_transition(cycle, MACHINE, "open", by=by, at=now)
     cycle.pack_hash = hashlib.sha256(cycle.pack_json.encode()).digest()
     db.session.flush()

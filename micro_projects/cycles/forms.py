@@ -203,6 +203,12 @@ for _entry in ENTRIES.values():
         setattr(PlanCycle, _one.name, _field(_one))
 
 
+class NextBatch(Form):
+    """The form that opens a year's next batch under unchanged rules."""
+
+    cut_off = _Day(_l("提案征集最后一天"), [_NEEDED])
+
+
 class OpenCycle(Form):
     """The confirmation form for opening a cycle."""
 

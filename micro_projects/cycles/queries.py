@@ -73,6 +73,11 @@ def list_batches(place_id: int, year: int) -> Sequence[Cycle]:
     return db.session.scalars(_of(place_id).where(Cycle.year == year).order_by(Cycle.batch)).all()
 
 
+def get_next_batch_number(place_id: int, year: int) -> int:
+    """Return the number of the year's next batch. The number of a batch that the council rejected is reused."""
+    return 1 + max((one.batch for one in list_batches(place_id, year) if one.state != "dropped"), default=0)
+
+
 def select_year_ids(cycle_id: int | SQLColumnExpression[int]) -> Select[int]:
     """Build the query for the ids of all batches that share a cycle's budget, its own included."""
     own, own_subject = get_alias(Cycle, "own batch"), get_alias(SubjectRow, "own batch")

@@ -13,6 +13,8 @@ MACHINE = Machine(
     "cycle",
     (
         step("planned", "carry", "moved", "moderator", "C1"),
+        # A later batch under the rules that the council has already approved for the year.
+        step("planned", "repeat", "moved", "moderator worker officer", "C1"),
         step("planned", "drop", "dropped", "moderator", "C1"),
         step("dropped", "replan", "planned", "moderator worker", "C1"),
         step("moved", "open", "open", "officer", "C1"),
@@ -60,6 +62,29 @@ NOT_PROPOSING = Refusal(
     N_("现在不在提案征集期内，这一步没有办。"),
     N_("征集期从%(starts)s到%(ends)s。"),
 )
+NO_FIRST_BATCH = Refusal(
+    "no_first_batch", N_("这一年度还没有启动，不能开启下一批。"), N_("请先筹备并启动这一年度。")
+)
+YEAR_OVER = Refusal(
+    "year_over", N_("%(year)d年度已经过去或者已经结账，不能再开新的批次。"), N_("请筹备新年度。")
+)
+BATCH_PLANNED = Refusal(
+    "batch_planned", N_("已经筹备了一批，还没有启动。"), N_("请等议事会表决、街道启动以后再筹备下一批。")
+)
+YEAR_RULE_CHANGED = Refusal(
+    "year_rule_changed",
+    N_("全年各批共用一份预算，“%(what)s”不能改。"),
+    N_("请改回原来的数；要增加资金，请登记追加拨款。"),
+    422,
+)
+WRONG_CUT_OFF = Refusal(
+    "wrong_cut_off",
+    N_("截止日期要在%(first)s到%(last)s之间。"),
+    N_("公示结束、上一批截止以后，至少要留七天征集。请改一个日期。"),
+    422,
+)
+YEAR_RULES = ("pool", "variation_reserve", "urgent_reserve", "carry_over")
+"""The rules that the first batch fixes for the whole year."""
 
 NOT_FINISHED = Refusal(
     "not_finished", N_("本年度还有没办完的提案或项目。"), N_("全部办完后，系统会自动结束年度。")

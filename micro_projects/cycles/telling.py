@@ -14,6 +14,7 @@ from micro_projects.community.journal.waiting import NOW, Moment, any_of
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries
+from micro_projects.cycles.labels import name_batch
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.extensions import db
 from micro_projects.kernel.jobs import Due, Job
@@ -72,7 +73,13 @@ def tell(due: Due, now: datetime) -> None:
     place = db.session.get_one(Place, cycle.place_id)
     sentence = build_message(SENTENCES[occasion], place=place.name, year=cycle.year, ends=until)
     delivery.announce(
-        place, cycle.ref, occasion, sentence, f"/c/{place.code}/{cycle.slug}/proposals/new", until, now
+        place,
+        cycle.ref,
+        occasion,
+        name_batch(cycle.batch, sentence),
+        f"/c/{place.code}/{cycle.slug}/proposals/new",
+        until,
+        now,
     )
     cycle_hooks.proposing_announced.emit(cycle, until, now)
 

@@ -6,17 +6,19 @@ from collections.abc import Sequence
 from itertools import count
 from typing import Any
 
-from flask import redirect, render_template, url_for
+from flask import redirect, render_template, request, url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import actions, pack_rules, pack_table, planning, queries
 from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import LEAD, OpenCycle, PlanCycle, starting
-from micro_projects.kernel.batch import Slug
+from micro_projects.cycles.models import Cycle
+from micro_projects.kernel.batch import Slug, make_slug
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
+from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import YEARS
@@ -44,18 +46,37 @@ def _begun(community: Place) -> PlanCycle:
     cycle and overlaid with any submitted data.
     """
     today = now().astimezone(ZONE).date()
+    if budget_year := _get_batch_year():
+        previous = actions.get_latest_batch(community, budget_year, now())
+        return PlanCycle(data=starting(budget_year, today, previous.pack))
     taken = {c.year for c in queries.of_place(community.id) if c.state != "dropped"}
     year = next(one for one in count((today + LEAD).year) if one not in taken)
     last = queries.find(community.code, year) or queries.before(community.id, year)
     return PlanCycle(data=starting(year, today, last.pack if last else None))
 
 
+def _get_batch_year() -> int | None:
+    """Return the year named by ``?batch_of=``, which plans a further batch instead of a new year."""
+    return parse_integer(request.args.get("batch_of", ""))
+
+
+def _get_batch(form: PlanCycle, community: Place) -> int:
+    """Return the number of the batch being planned."""
+    return queries.get_next_batch_number(community.id, form.year.data) if _get_batch_year() else 1
+
+
+def _find_previous(form: PlanCycle, community: Place) -> Cycle | None:
+    """Return the cycle whose rules the plan is compared with."""
+    return queries.before(community.id, make_slug(form.year.data, _get_batch(form, community)))
+
+
 def _form(form: PlanCycle, community: Place, extra: Sequence[str] = ()) -> str:
     """Render the planning page; `extra` holds form-level error messages."""
-    before = queries.before(community.id, form.year.data) if form.year.data in YEARS else None
+    before = _find_previous(form, community) if form.year.data in YEARS else None
     return render_template(
         "cycles/plan.html",
         form=form,
+        batch_of=_get_batch_year(),
         place=community,
         before=before,
         folds=planning.folds(form, before),
@@ -74,23 +95,25 @@ def plan_post(place: str) -> Any:
     if form.back.data:
         return _form(form, community)
     planned = (community, form.year.data, form.pack(), form.dates())
+    batch = _get_batch(form, community)
     try:
         if not form.confirm.data:
-            actions.require_sound(*planned, now())
+            actions.require_sound(*planned, now(), batch=batch)
             return _preview(form, community)
         with begin_write() as at:
-            actions.plan(get_actor(), *planned, at)
+            cycle = actions.plan(get_actor(), *planned, at, batch=batch)
     except Refused as refused:
         return _form(form, community, format_refusal_lines(refused)), refused.refusal.status
-    return redirect(url_for("front.cycle", place=community.code, year=form.slug.data), 303)
+    return redirect(url_for("front.cycle", **cycle.url_args), 303)
 
 
 def _preview(form: PlanCycle, community: Place) -> str:
     """Render the preview of the planned cycle, highlighting changed rules."""
-    pack, before = form.pack(), queries.before(community.id, form.year.data)
+    pack, before = form.pack(), _find_previous(form, community)
     return render_template(
         "cycles/preview.html",
         form=form,
+        batch_of=_get_batch_year(),
         place=community,
         before=before,
         changed=pack_table.changed(pack, before.pack if before else None),

@@ -5,10 +5,22 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, and_, case, false, func, or_, select
+from sqlalchemy import (
+    ColumnElement,
+    Select,
+    SQLColumnExpression,
+    and_,
+    case,
+    exists,
+    false,
+    func,
+    or_,
+    select,
+)
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.queries import select_year_ids
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.budget.models import BudgetCode
 from micro_projects.execution.budget.rules import Codes
@@ -19,6 +31,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 
+_BATCH = get_alias(Cycle, "coded batch")
 OF_YEAR = and_(BudgetCode.top_up_id.is_(None), BudgetCode.payment_id.is_(None))
 
 
@@ -66,6 +79,7 @@ def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
     Uses the payment's own codes, else (until it is released) those of the latest payment for the same kind of
     project, else the grant's.
     """
+    assert project.cycle_id is not None
     row = db.session.execute(
         *_select_of_payment(
             project.cycle_id, project.kind, request.id, released=request.released_at is not None
@@ -76,7 +90,7 @@ def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
 
 @built_once
 def _select_of_payment(
-    cycle_id: int | None, kind: str, request_id: int, *, released: bool
+    cycle_id: int, kind: str, request_id: int, *, released: bool
 ) -> Select[*tuple[Any, ...]]:
     """Build the query for a payment's budget codes: its own, else those of the same project kind, else the grant's.
     Released payments do not inherit from other payments.
@@ -89,7 +103,7 @@ def _select_of_payment(
         .outerjoin(paid, paid.id == BudgetCode.payment_id)
         .outerjoin(other, other.id == paid.project_id)
         .where(
-            BudgetCode.cycle_id == cycle_id,
+            BudgetCode.cycle_id.in_(select_year_ids(cycle_id)),
             BudgetCode.top_up_id.is_(None),
             or_(BudgetCode.payment_id.is_(None), paid.id == request_id, alike),
         )
@@ -109,15 +123,22 @@ def of_payments(payments: Collection[int], cycles: Collection[int]) -> dict[int 
             BudgetCode.top_up_id.is_(None),
             or_(
                 BudgetCode.payment_id.in_(payments),
-                and_(BudgetCode.payment_id.is_(None), BudgetCode.cycle_id.in_(cycles)),
+                and_(BudgetCode.payment_id.is_(None), _has_batch(BudgetCode.cycle_id, _BATCH.id.in_(cycles))),
             ),
         )
         .group_by(BudgetCode.cycle_id, BudgetCode.payment_id)
     )
     found: dict[int | None, dict[int, Codes]] = {}
-    for row in db.session.scalars(select(BudgetCode).where(BudgetCode.id.in_(newest))):
-        found.setdefault(row.payment_id, {})[row.cycle_id] = codes(row)
+    query = select(BudgetCode, Cycle.id).join(Cycle, Cycle.id.in_(select_year_ids(BudgetCode.cycle_id)))
+    for row, batch_id in db.session.execute(query.where(BudgetCode.id.in_(newest)).order_by(BudgetCode.id)):
+        if row.payment_id is None or batch_id == row.cycle_id:  # the grant's codes apply to every batch
+            found.setdefault(row.payment_id, {})[batch_id] = codes(row)
     return found
+
+
+def _has_batch(cycle_id: SQLColumnExpression[int], condition: ColumnElement[bool]) -> ColumnElement[bool]:
+    """Return the SQL condition that some batch of the cycle's year meets `condition`, written on `_BATCH`."""
+    return exists().where(_BATCH.id.in_(select_year_ids(cycle_id)), condition)
 
 
 class Grant(NamedTuple):
@@ -136,7 +157,7 @@ def grants(path: str, cycles: Collection[int]) -> Sequence[Grant]:
 
     Covers open cycles and those in `cycles`. Runs three queries.
     """
-    running = or_(Cycle.state == "open", Cycle.id.in_(cycles))
+    running = _has_batch(Cycle.id, or_(_BATCH.state == "open", _BATCH.id.in_(cycles)))
     here = (SubjectRow.path.startswith(path, autoescape=True), running)
     years = (
         select(Cycle.id, SubjectRow.code, LedgerAccount.balance)
@@ -164,7 +185,8 @@ def grants(path: str, cycles: Collection[int]) -> Sequence[Grant]:
     for cycle_id, code, balance in db.session.execute(years):
         those = further.get(cycle_id, [])
         own = -balance - Money.sum(one.amount for one in those)
-        found.append(Grant(code, None, "", own, known.get((cycle_id, None))))
+        if own:  # a later batch has only top-ups
+            found.append(Grant(code, None, "", own, known.get((cycle_id, None))))
         found += [
             Grant(code, one.number, one.document, one.amount, known.get((cycle_id, one.id))) for one in those
         ]

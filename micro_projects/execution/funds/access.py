@@ -6,6 +6,7 @@ ACTS = {
     "funds.read": ANYONE,
     "funds.release_rest": THE_CLOCK,
     "funds.disclose_month": THE_CLOCK,
+    "funds.close_year": THE_CLOCK,
     "funds.agree": role("officer", "worker"),
     "funds.contribute": role("finance"),
     "funds.propose_strike": role("finance"),

@@ -19,6 +19,7 @@ from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.freezes import rules as freeze_rules
 from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.year import queries as year_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -42,6 +43,9 @@ WITHOUT_VOTE = {
 }
 OVER_KEPT = N_("还可能经复议立项的提案超出投票预算%(amount)s，按冻结的规则从应急预备金留出。")
 REST = N_("投票预算没有用完的%(amount)s已退回年度资金。")
+SURPLUS = N_("名单上的提案即使全部立项，投票预算也有富余；其中%(amount)s退回年度资金，供其他批次使用。")
+PASSED_ON = N_("第%(batch)d批没有用到的%(account)s%(amount)s转给第%(other)d批。")
+RECEIVED = N_("第%(batch)d批收到第%(other)d批转来的%(account)s%(amount)s。")
 
 
 class Move(NamedTuple):
@@ -67,15 +71,48 @@ def post(
     """Write the postings of one ledger transaction of kind `act` and publish them in one log entry.
 
     Returns the entry, or None if all amounts are zero. Raises `Refused` if a source account is frozen or has too
-    little money.
+    little money, even with what the year's other batches can spare.
     """
     assert subject.cycle_id is not None
     real = [Move(*move) for move in moves if move[2]]
     if not real:
         return None
+    if act != "open":
+        for kind in rules.SHARED:
+            if needed := Money.sum(move.amount for move in real if move.gives == kind):
+                _draw_shortfall(by, subject.cycle_id, kind, needed, now)
     stopped = freeze_queries.over(subject.id, subject.cycle_id)
     written = [_write(act, subject, move, now, voucher_id, stopped) for move in real]
     return _disclose(by, act, subject, written, sentence, now, facts or {})
+
+
+def _draw_shortfall(by: Actor, cycle_id: int, kind: str, needed: Money, now: datetime) -> None:
+    """Transfer what a batch's shared account lacks from the year's other batches, as far as they can spare it."""
+    lacking = needed - queries.balance(cycle_id, kind)
+    if lacking <= ZERO:
+        return
+    for giver in year_queries.list_other_batches(cycle_id):
+        if amount := min(lacking, year_queries.find_spare(giver.id, kind)):
+            _transfer(by, giver, db.session.get_one(Cycle, cycle_id), kind, amount, now)
+            lacking -= amount
+
+
+def _transfer(by: Actor, giver: Cycle, taker: Cycle, kind: str, amount: Money, now: datetime) -> None:
+    """Post a transfer in the ledgers of both batches. The second posting cites the first."""
+    surplus = amount - queries.balance(giver.id, kind)
+    if surplus > ZERO:
+        message = build_message(SURPLUS, amount=surplus)
+        post(by, "release", giver.subject, [("reserved", "pool", surplus)], message, now)
+    account = build_message(rules.ACCOUNTS[kind])
+    message = build_message(PASSED_ON, batch=giver.batch, other=taker.batch, account=account, amount=amount)
+    facts: dict[str, Any] = {"other_batch": taker.code}
+    post(by, "transfer_out", giver.subject, [(kind, "batch_out", amount)], message, now, facts=facts)
+    sent = year_queries.get_last_posting(giver.id)
+    message = build_message(RECEIVED, batch=taker.batch, other=giver.batch, account=account, amount=amount)
+    facts = {"other_batch": giver.code, "other_posting": sent.number}
+    post(
+        by, "transfer_in", taker.subject, [Move("batch_in", kind, amount, sent.id)], message, now, facts=facts
+    )
 
 
 def _write(
@@ -202,7 +239,9 @@ def keep_overshoot(by: Actor, subject: SubjectRow, now: datetime) -> None:
     assert subject.cycle_id is not None
     cycle_id = subject.cycle_id
     lacking = queries.under_review(cycle_id) - queries.balance(cycle_id, "reserved")
-    over = min(lacking, queries.allowance_left(cycle_id), queries.balance(cycle_id, "urgent_reserve"))
+    over = min(
+        lacking, queries.allowance_left(cycle_id), year_queries.find_available(cycle_id, "urgent_reserve")
+    )
     if over > ZERO:
         post(
             by,

@@ -14,6 +14,7 @@ from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.funds import queries
 from micro_projects.execution.funds.models import LedgerAccount, Pledge, PledgeMove, Posting, Strike, TopUp
 from micro_projects.execution.funds.rules import FLOWS
+from micro_projects.execution.funds.year.checks import check_shared_budget
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.check_result import Finding
@@ -176,4 +177,4 @@ def _posted(act: Any, voucher: Any) -> Any:
     return query.exists()
 
 
-CHECKS = (balances, postings, vouchers, strikes)
+CHECKS = (balances, postings, vouchers, strikes, check_shared_budget)

@@ -23,6 +23,18 @@ KINDS = (
         "funds.confirm_top_up",
     ),
     DisclosureKind(
+        "money.transfer_out",
+        N_("转给其他批次"),
+        N_("一批没有用到的钱转给同一年度的另一批时，公开转给哪一批和分录。"),
+        "round.freeze",
+    ),
+    DisclosureKind(
+        "money.transfer_in",
+        N_("其他批次转入"),
+        N_("一批收到同一年度另一批转来的钱时，公开对方的分录序号和本批的分录。"),
+        "round.freeze",
+    ),
+    DisclosureKind(
         "money.reserve",
         N_("预算冻结"),
         N_("投票冻结预算时公开分录。"),

@@ -10,12 +10,15 @@ from flask_babel import gettext as _
 
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.rules import YEAR_OVER
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.funds import actions, queries
 from micro_projects.execution.funds.desk import desk
 from micro_projects.execution.funds.statement import closing_actions
+from micro_projects.execution.funds.year import queries as year_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import require
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.voting import hookspecs as voting_hooks
@@ -24,8 +27,11 @@ from micro_projects.web import hookspecs as web_hooks
 
 
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
-    """Post a new cycle's grant and the money carried over from earlier years (C1)."""
-    actions.open_pool(cycle, by, now)
+    """Post the year's grant with its first batch, and any money carried over from earlier years (C1)."""
+    if cycle.batch == 1:
+        actions.open_pool(cycle, by, now)
+    else:
+        require(not year_queries.is_closed(cycle.id), YEAR_OVER, year=cycle.year)
     closing_actions.bring(cycle, by, now)
 
 
@@ -59,16 +65,27 @@ def project_links(project: Any, actor: Actor | None) -> list[tuple[str, str]]:
 
 
 def pool_available(cycle_id: int) -> Money:
-    """Return the budget available for a new round: the pool plus unclaimed money from a voided round."""
+    """Return the budget available for a new round: the pool, unclaimed money from a voided round and what
+    the year's other batches can spare.
+    """
     balances = queries.balances(cycle_id)
     kept = balances.get("reserved", ZERO)
     unclaimed = max(ZERO, kept - queries.under_review(cycle_id)) if kept else ZERO
-    return balances.get("pool", ZERO) + unclaimed
+    return balances.get("pool", ZERO) + unclaimed + year_queries.find_spare_elsewhere(cycle_id, "pool")
+
+
+def _find_urgent_reserve(cycle_id: int) -> Money:
+    """Return the year's urgent reserve, less what other batches have promised or put on public notice."""
+    left = queries.balance(cycle_id, "urgent_reserve")
+    for other in year_queries.list_other_batches(cycle_id):
+        ordered = Money.sum(one.estimate for one in proposals.urgent_on_notice(other.id))
+        left += queries.balance(other.id, "urgent_reserve") - queries.promised(other.id) - ordered
+    return left
 
 
 def urgent_available(cycle_id: int) -> Money:
     """Return the urgent reserve available to urgent projects, less what is promised to the round's winners."""
-    return queries.balance(cycle_id, "urgent_reserve") - queries.promised(cycle_id)
+    return _find_urgent_reserve(cycle_id) - queries.promised(cycle_id)
 
 
 def overshoot_available(cycle_id: int) -> Money:
@@ -78,7 +95,7 @@ def overshoot_available(cycle_id: int) -> Money:
     if queries.overshot(cycle_id):
         return ZERO
     ordered = Money.sum(one.estimate for one in proposals.urgent_on_notice(cycle_id))
-    return max(ZERO, queries.balance(cycle_id, "urgent_reserve") - ordered)
+    return max(ZERO, _find_urgent_reserve(cycle_id) - ordered)
 
 
 BINDINGS = (
@@ -87,7 +104,7 @@ BINDINGS = (
     voting_hooks.get_allowed_overshoot.bind(overshoot_available),
     web_hooks.list_desk_items.bind("funds", desk),
     cycle_hooks.cycle_opened.bind(cycle_opened),
-    cycle_hooks.cycle_ended.bind(closing_actions.end_year),
+    cycle_hooks.cycle_ended.bind(closing_actions.close_finished_year),
     voting_hooks.round_frozen.bind(round_frozen),
     voting_hooks.round_voiding.bind(round_voiding),
     voting_hooks.round_voided.bind(round_voided),

@@ -1,4 +1,4 @@
-"""Scheduled ledger jobs: release unclaimed round budgets and publish monthly statements. None pays out."""
+"""Scheduled ledger jobs: release unclaimed round budgets and close months and years. None pays out."""
 
 from __future__ import annotations
 
@@ -11,9 +11,10 @@ from micro_projects.execution.funds import actions, queries
 from micro_projects.execution.funds.months import CYCLES, between
 from micro_projects.execution.funds.months import of as month_of
 from micro_projects.execution.funds.statement import closing_actions
+from micro_projects.execution.funds.year import queries as year_queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import midnight
-from micro_projects.kernel.jobs import Due, Job
+from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.web.formatting import ZONE
 
 
@@ -50,7 +51,20 @@ def disclose_month(due: Due, now: datetime) -> None:
     closing_actions.disclose_month(CLOCK_ACTOR, cycles.by_id(int(cycle_id)), start, due.due_at, now)
 
 
+def list_finished_years(now: datetime) -> Iterator[Due]:
+    """Yield a due item for each year that is over and whose batches had all ended before."""
+    for cycle in {(one.place_id, one.year): one for one in year_queries.list_closable(now)}.values():
+        yield Due(str(cycle.id), midnight(date(cycle.year + 1, 1, 1), ZONE))
+
+
+def close_year(due: Due, now: datetime) -> None:
+    """Close the year of the cycle identified by `due`."""
+    require_due(year_queries.list_closable(now, int(due.key)))
+    closing_actions.close_finished_year(cycles.by_id(int(due.key)), CLOCK_ACTOR, now)
+
+
 JOBS = (
+    Job("funds.close_year", list_finished_years, close_year, among=year_queries.awaits_closing),
     Job("funds.release_rest", rests, release_rest, among=queries.any_rest()),
     Job("funds.month", months, disclose_month, turns_on=queries.newest_posting),
 )

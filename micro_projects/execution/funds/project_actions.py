@@ -11,6 +11,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds import queries, rules
 from micro_projects.execution.funds.actions import Move, post
 from micro_projects.execution.funds.pledges import actions as pledge_actions
+from micro_projects.execution.funds.year.queries import is_closed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -150,9 +151,9 @@ def _give_back(
 
 
 def _hand_on(by: Actor, project: SubjectRow, amount: Money, now: datetime) -> None:
-    """Pass refunded money on to the treasury if the cycle has ended, since its pool can no longer be used."""
+    """Pass refunded money on to the treasury if the year is closed, since its pool can no longer be used."""
     cycle = db.session.get_one(Cycle, project.cycle_id)
-    if cycle.state == "ended":
+    if cycle.state == "ended" and is_closed(cycle.id):
         words = build_message(LATE, year=cycle.year, code=project.code, amount=amount)
         post(by, "return", cycle.subject, [("pool", "returned", amount)], words, now)
 

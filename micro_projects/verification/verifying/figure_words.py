@@ -51,6 +51,15 @@ FIGURES: Mapping[str, tuple[str, str]] = {
         "%(cycle)s的账目不在这里，结转不能核对",
         "the ledger of %(cycle)s is not here: what was carried over cannot be compared",
     ),
+    "grant_twice": ("后续批次又记了一次年度拨款", "a later batch books the year's grant again"),
+    "transfer_other": (
+        "转入的钱和%(cycle)s第%(number)s笔分录对不上，或者重复转入，或者不是同一年度",
+        "the transfer differs from posting %(number)s of %(cycle)s, repeats it or crosses years",
+    ),
+    "transfer_unknown": (
+        "%(cycle)s第%(number)s笔分录不在这里，转入不能核对",
+        "posting %(number)s of %(cycle)s is not here: the transfer cannot be compared",
+    ),
     "final_postings": ("决算列出的分录与逐笔公开的不同", "lists other postings than were disclosed"),
     "flow": (
         "第%(number)s笔分录（%(act)s）的走向不允许",

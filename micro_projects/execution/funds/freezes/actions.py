@@ -6,7 +6,9 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
+from micro_projects.cycles.labels import OF_BATCH
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.queries import list_batches
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.execution.funds import actions, notifications, offices, rules
 from micro_projects.execution.funds.freezes import queries
@@ -130,11 +132,14 @@ def _disclose(cycle: Cycle, row: MoneyFreeze, second: str, now: datetime) -> Non
     document = row.thaw_document if thawed else row.document
     facts = {"cycle": cycle.code, "offices": ["district", second], "reference": document}
     known = {"year": cycle.year} if owner.kind == "cycle" else {"code": owner.code}
+    message = build_message(
+        THAWED[owner.kind] if thawed else FROZEN[owner.kind, row.ground], document=document, **known
+    )
+    if owner.kind == "cycle" and len(list_batches(cycle.place_id, cycle.year)) > 1:
+        message = build_message(OF_BATCH, batch=cycle.batch, text=message)  # a freeze covers one batch
     disclose(
         "money.thawed" if thawed else "money.frozen",
-        build_message(
-            THAWED[owner.kind] if thawed else FROZEN[owner.kind, row.ground], document=document, **known
-        ),
+        message,
         place_id=owner.place_id,
         path=owner.path,
         at=now,

@@ -37,6 +37,8 @@ def new_freeze(place: str, year: Slug) -> Any:
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskFreeze()
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
     whole = _("%(cycle)s的全部资金，包括各个项目的", cycle=format_period(year))
+    if len(cycles.list_batches(community.id, cycle.year)) > 1:
+        whole = _("第%(batch)d批的全部资金（其他批次要分别冻结）", batch=cycle.batch)
     offered = {cycle.code: whole} | titles(cycle.id)
     form.of.choices = [SelectChoice(code, label) for code, label in offered.items()]
 

@@ -14,6 +14,7 @@ from micro_projects.execution.funds.statement import closing_queries
 from micro_projects.execution.funds.statement.adding_up import add_up
 from micro_projects.execution.funds.statement.closing_models import Closing
 from micro_projects.execution.funds.statement.totals import compute_totals
+from micro_projects.execution.funds.year import queries as year_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -28,8 +29,15 @@ MONTH = N_("%(year)d年%(month)d月资金账目：本月%(count)d笔分录，年
 YEAR = N_(
     "%(year)d年资金决算：资金合计%(came_in)s，付给承接单位%(paid)s，结转下年%(carried)s，退回财政%(returned)s。"
 )
-LEFT = ("pool", "variation_reserve", "urgent_reserve")
-"""Accounts that are emptied when a cycle ends."""
+LEFT = rules.SHARED
+"""Accounts that are emptied when a year is closed."""
+
+
+def close_finished_year(cycle: Cycle, by: Actor, now: datetime) -> None:
+    """Close the ledger of every batch of the cycle's year, unless another batch may still need the money (C3)."""
+    permit(by, "funds.close_year", cycle.place_id, cycle.path)
+    for batch in year_queries.list_closable(now, cycle.id):
+        end_year(batch, by, now)
 
 
 def end_year(cycle: Cycle, by: Actor, now: datetime) -> None:
@@ -97,7 +105,8 @@ def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, no
 def close_past_years(by: Actor, now: datetime) -> None:
     """Publish annual statements for cycles that ended before year-end closing was introduced."""
     for cycle in closing_queries.ended_open():
-        _close_year(by, cycle, now)
+        if queries.balance(cycle.id, "returned"):  # otherwise its money waits for the year's end
+            _close_year(by, cycle, now)
 
 
 def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:

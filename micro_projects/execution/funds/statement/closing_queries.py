@@ -129,7 +129,7 @@ def waiting(place_id: int, before: int) -> Sequence[Carried]:
             LedgerAccount.balance > inline_literal(0),
             ~taken.exists(),
         )
-        .order_by(Cycle.year)
+        .order_by(Cycle.ordinal)
     )
     return [Carried(*row) for row in db.session.execute(query)]
 
@@ -148,4 +148,4 @@ def running_after(place_id: int, year: int) -> Cycle | None:
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .where(SubjectRow.place_id == place_id, Cycle.year > year, Cycle.state == "open")
     )
-    return db.session.scalar(query.order_by(Cycle.year).limit(1))
+    return db.session.scalar(query.order_by(Cycle.ordinal).limit(1))

@@ -15,12 +15,12 @@ from micro_projects.db.query_cache import get_alias
 from micro_projects.execution.bank.models import BankLine, BankMatch, OrderedPayment, PayingAccount
 from micro_projects.execution.bank.queries import SHOWN
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.freezes.rules import FROZEN
 from micro_projects.execution.funds.models import LedgerAccount, Pledge, PledgeMove, Posting, Strike, TopUp
 from micro_projects.execution.funds.strikes import rules
 from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
+from micro_projects.execution.funds.year.queries import find_available, is_closed
 from micro_projects.execution.procurement.tie_queries import is_tied
 from micro_projects.execution.project import asked_queries
 from micro_projects.execution.project.models import Project
@@ -256,9 +256,9 @@ def obstacle(cycle: Cycle, typed: Typed) -> Refused | None:
         return Refused(rules.SHARED) if _is_shared(first) else None
     if _is_ordered([part.posting.voucher_id for part in typed.parts if part.pledge]):
         return Refused(rules.ORDERED)
-    if cycle.state == "ended":
+    if cycle.state == "ended" and is_closed(cycle.id):
         return None if typed.parts[-1].posting.act == "return" else Refused(rules.CLOSED)
-    pool = ledger.balance(cycle.id, "pool")
+    pool = find_available(cycle.id, "pool")
     return Refused(rules.SPENT, balance=pool) if pool < first.amount else None
 
 

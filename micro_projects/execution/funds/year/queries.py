@@ -4,20 +4,23 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Sequence
+from datetime import datetime
 
-from sqlalchemy import ColumnElement, func, select
+from sqlalchemy import ColumnElement, exists, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import select_year_ids
+from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import get_alias
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.freezes.queries import in_force
-from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.models import Closing, LedgerAccount, Posting
 from micro_projects.execution.funds.statement.adding_up import Moved, add_up
 from micro_projects.execution.funds.statement.totals import Totals, compute_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
+from micro_projects.web.formatting import ZONE
 
 
 def load_year_totals(place_id: int, year: int) -> Totals:
@@ -77,3 +80,47 @@ def find_spare_elsewhere(cycle_id: int, kind: str) -> Money:
 def find_available(cycle_id: int, kind: str) -> Money:
     """Return how much a batch can spend from a shared account: its balance and what it can draw."""
     return ledger.balance(cycle_id, kind) + find_spare_elsewhere(cycle_id, kind)
+
+
+def is_held_elsewhere(cycle_id: int) -> bool:
+    """Return whether money may still come free in another batch: it is set aside for a vote, or frozen."""
+    reserved = (LedgerAccount.kind == "reserved") & (LedgerAccount.balance > ZERO)
+    query = select(LedgerAccount.id).where(
+        LedgerAccount.owner_id.in_(select_year_ids(cycle_id)),
+        LedgerAccount.owner_id != cycle_id,
+        reserved | in_force(LedgerAccount.owner_id),
+    )
+    return db.session.scalar(query.limit(1)) is not None
+
+
+def get_last_posting(cycle_id: int) -> Posting:
+    """Return a cycle's newest posting, which must exist."""
+    query = select(Posting).where(Posting.cycle_id == cycle_id).order_by(Posting.number.desc())
+    return db.session.scalars(query.limit(1)).one()
+
+
+def is_closed(cycle_id: int) -> bool:
+    """Return whether the accounts of the cycle's year are closed, so that its leftover money has gone."""
+    query = select(Closing.id).where(Closing.kind == "year", Closing.cycle_id.in_(select_year_ids(cycle_id)))
+    return db.session.scalar(query.limit(1)) is not None
+
+
+def awaits_closing() -> ColumnElement[bool]:
+    """Return the SQL condition that a `Cycle` has ended and its ledger is still open."""
+    closed = exists().where(Closing.cycle_id == Cycle.id, Closing.kind == inline_literal("year"))
+    return (Cycle.state == "ended") & ~closed & exists().where(Posting.cycle_id == Cycle.id)
+
+
+def list_closable(now: datetime, cycle_id: int | None = None) -> Sequence[Cycle]:
+    """Return the batches whose ledgers can be closed, optionally only in the year of `cycle_id`.
+
+    The calendar year must be over, with none of its batches open or frozen.
+    """
+    other = get_alias(Cycle, "unfinished batch")
+    busy = exists().where(
+        other.id.in_(select_year_ids(Cycle.id)), (other.state == "open") | in_force(other.id)
+    )
+    query = select(Cycle).where(awaits_closing(), Cycle.year < now.astimezone(ZONE).year, ~busy)
+    if cycle_id is not None:
+        query = query.where(Cycle.id.in_(select_year_ids(cycle_id)))
+    return db.session.scalars(query.order_by(Cycle.ordinal, Cycle.id)).all()

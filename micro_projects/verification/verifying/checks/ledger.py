@@ -13,6 +13,7 @@ from micro_projects.execution.funds.statement.adding_up import Moved, add_up
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.case import Case, Entry, Place
+from micro_projects.verification.verifying.checks.batches import check_batches
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.postings import (
     POSTING,
@@ -35,6 +36,7 @@ def ledger(case: Case) -> Iterator[ReportLine]:
         yield from _monthly(case, found[cycle], unseen)
         yield from _cycle(case, found[cycle])
     yield from _carried(case, found, unseen)
+    yield from check_batches(case, found, unseen)
     taken: set[tuple[str, int]] = set()
     yield from check_each_entry(case, lambda entry: _struck(entry, found, taken), "money.strike")
 

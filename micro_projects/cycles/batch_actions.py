@@ -1,0 +1,49 @@
+"""Opening a year's next batch under unchanged rules (C1)."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
+from micro_projects.cycles import actions, queries, rules
+from micro_projects.cycles.models import Cycle
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.refusal import require
+from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
+
+LONGEST_WINDOW = timedelta(days=180)
+
+
+def find_first_day(previous: Cycle, now: datetime) -> date:
+    """Return the day on which a batch opened now starts collecting: after its notice and the previous cut-off."""
+    notice_ends = places.due_after(now, previous.pack.notice_days["C1"])
+    return max(notice_ends, queries.phases(previous.id)["proposing"].ends_at or now).astimezone(ZONE).date()
+
+
+def open_next_batch(by: Actor, place: Place, year: int, cut_off: date, now: datetime) -> Cycle:
+    """Open and return the year's next batch, which takes proposals until the end of `cut_off`.
+
+    It repeats the latest batch's rules and the spacing of its phases, so the council does not vote again. Rules and
+    dates still go on public notice.
+    """
+    permit(by, "cycle.open_batch", place.id, place.path)
+    previous = actions.get_latest_batch(place, year, now)
+    starts = find_first_day(previous, now)
+    first, last = starts + rules.LEAST_LEFT, starts + LONGEST_WINDOW
+    require(first <= cut_off <= last, rules.WRONG_CUT_OFF, first=first.isoformat(), last=last.isoformat())
+
+    phases, ends = queries.phases(previous.id), midnight(cut_off, ZONE, 1)
+    assert phases["proposing"].ends_at is not None
+    shift = ends - phases["proposing"].ends_at
+    dates: actions.Dates = {name: (phase.starts_at + shift, None) for name, phase in phases.items()}
+    dates["proposing"] = (midnight(starts, ZONE), ends)
+
+    number = queries.get_next_batch_number(place.id, year)
+    cycle = actions.save_plan(by, place, year, number, previous.pack_json, dates, now)
+    journal.apply_transition(cycle, rules.MACHINE, "repeat", by=by, at=now, rules_of=previous.code)
+    actions.start_cycle(by, cycle, now)
+    return cycle

@@ -1,0 +1,56 @@
+"""Part of the `ledger` check: the batches of a year share one budget."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from micro_projects.verification.verifying import shape
+from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.checks.each import check_each_entry
+from micro_projects.verification.verifying.postings import Ledger, Unseen, cycle_of, posting_of
+from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
+
+
+def check_batches(case: Case, ledgers: dict[str, Ledger], unseen: Unseen) -> Iterator[ReportLine]:
+    """Check that only a first batch books the grant, and that a batch receives, once, what another gave up."""
+    received: set[tuple[str, int]] = set()
+
+    def check_grant(entry: Entry) -> Iterator[ReportLine]:
+        """Report an opening grant in a later batch."""
+        if _strip_batch(cycle_of(entry)) != cycle_of(entry):
+            yield fault(entry.where, "grant_twice")
+
+    def check_transfer(entry: Entry) -> Iterator[ReportLine]:
+        """Compare an incoming transfer with the outgoing posting that it cites."""
+        taker, giver = cycle_of(entry), shape.text(entry.facts, "other_batch")
+        number = shape.number(entry.facts, "other_posting", 1)
+        ledger = ledgers.get(giver, Ledger(giver))
+        sent = ledger.postings.get(number) or ledger.monthly.get(number)
+        redacted = "transfer_out" in unseen.before(f"cycle:{giver}", case.place(entry))
+        for line in shape.get_list(entry.facts, "postings"):
+            got = posting_of(line, entry.subject)
+            allowed = (
+                giver != taker
+                and _strip_batch(giver) == _strip_batch(taker)
+                and (giver, number) not in received
+            )
+            received.add((giver, number))
+            if allowed and sent is None and (redacted or not case.logs[entry.log].whole):
+                yield report_unchecked(entry.where, "transfer_unknown", cycle=giver[:64], number=number)
+            elif (
+                allowed
+                and sent
+                and (sent.act, sent.gives, sent.fen) == ("transfer_out", got.receives, got.fen)
+            ):
+                yield Checked(1)
+            else:
+                yield fault(entry.where, "transfer_other", cycle=giver[:64], number=number)
+
+    yield from check_each_entry(case, check_grant, "money.open")
+    yield from check_each_entry(case, check_transfer, "money.transfer_in")
+
+
+def _strip_batch(code: str) -> str:
+    """Return the code of the first batch of a cycle's year."""
+    return re.sub(r"(?<=-[0-9]{4})B[0-9]+$", "", code)
