@@ -33,6 +33,9 @@ from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.i18n.messages import build_message
 
 PACK = N_("%(year)d年度民生微实事的实施细则公示：年度资金%(pool)s，任何名册内居民都可以提出异议。")
+LATER_PACK = N_(
+    "%(year)d年第%(batch)d批民生微实事的日程和实施细则公示：使用全年还没有安排的资金，任何名册内居民都可以提出异议。"
+)
 
 
 def post_pack(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None = None) -> None:
@@ -44,7 +47,9 @@ def post_pack(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None 
         "C1",
         cycle.subject,
         [cycle.ref],
-        build_message(PACK, year=cycle.year, pool=Money(cycle.pack.pool)),
+        build_message(PACK, year=cycle.year, pool=Money(cycle.pack.pool))
+        if cycle.batch == 1
+        else build_message(LATER_PACK, year=cycle.year, batch=cycle.batch),
         now,
         facts={
             "cycle": cycle.code,

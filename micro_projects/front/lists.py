@@ -59,6 +59,7 @@ def _ways(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[Way]]]:
                 (_("投票轮次"), "voting.index", year),
                 (_("全部项目"), "projects.projects", year),
                 (_("资金"), "funds.money", year),
+                (_("全年预算和批次"), "funds.year_budget", of | {"year": cycle.year}),
                 (_("账簿与银行对账"), "bank.differences", year),
             ],
         ),

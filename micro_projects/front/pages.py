@@ -24,7 +24,7 @@ from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.forums import queries as forums
 from micro_projects.deliberation.forums.models import Forum
 from micro_projects.deliberation.forums.rules import FORMS as FORUM_FORMS
-from micro_projects.execution.funds.statement.total_queries import load_totals
+from micro_projects.execution.funds.year.queries import load_year_totals
 from micro_projects.front import five, lists, queries, search_queries, search_rules
 from micro_projects.front.links import link
 from micro_projects.front.models import SearchEntry
@@ -405,7 +405,7 @@ def cycle(place: Place, year: Slug, who: Actor | None, now: datetime) -> dict[st
         "state": _(CYCLE_STATES[own.cycle.state]),
         "pool": Money(pack.pool),
         "budget": pack.round_budget(),
-        "totals": load_totals([own.cycle.id])[own.cycle.id],
+        "totals": load_year_totals(place.id, own.cycle.year),
         "reserves": [
             (_("变更预备金"), pack.share(pack.variation_reserve, Money(pack.pool)), 2),
             (_("应急预备金"), pack.share(pack.urgent_reserve, Money(pack.pool)), 3),

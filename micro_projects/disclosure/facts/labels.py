@@ -55,6 +55,8 @@ LABELS = voting_labels.LABELS | {
     "capacity": N_("谁给的"),
     "card": N_("赞成和反对的理由"),
     "carried_from": N_("从哪个年度结转"),
+    "other_batch": N_("对方批次"),
+    "other_posting": N_("对方的分录序号"),
     "category": N_("分类"),
     "cause": N_("情况"),
     "cells": N_("分格"),

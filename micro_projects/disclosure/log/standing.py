@@ -23,6 +23,7 @@ from micro_projects.disclosure.log.queries import open_objections
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 
 CALENDAR = N_("启用第%(version)s版工作日历，包括%(years)s年；公示期和办理期限都按它推算。")
@@ -36,6 +37,9 @@ POSTPONED = N_(
 )
 POSTPONED_HELD = N_(
     "对实施细则的异议办结以前不能提案，%(year)d年的提案征集和以后各阶段顺延%(days)d天：征集到%(ends)s为止。"
+)
+BATCH_ENDED = N_(
+    "%(year)d年第%(batch)d批民生微实事结束：全部提案和项目都已了结，剩余资金留给本年度其他批次。"
 )
 CYCLE_ENDED = N_("%(year)d年度民生微实事结束：全部提案和项目都已了结，剩余资金退回财政。")
 CYCLE_ENDED_CARRYING = N_(
@@ -204,10 +208,17 @@ def cycle_postponed(cycle: Cycle, days: int, now: datetime) -> None:
 
 def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Publish to the public log that a budgeting cycle has ended (C3), and whether leftover funds carry over."""
+    running = any(one.state == "open" for one in cycles.list_batches(cycle.place_id, cycle.year))
+    if running or now.astimezone(ZONE).year <= cycle.year:
+        message = build_message(BATCH_ENDED, year=cycle.year, batch=cycle.batch)
+    else:
+        message = build_message(
+            CYCLE_ENDED_CARRYING if cycle.pack.carry_over else CYCLE_ENDED, year=cycle.year
+        )
     disclose_about(
         cycle,
         "cycle.ended",
-        build_message(CYCLE_ENDED_CARRYING if cycle.pack.carry_over else CYCLE_ENDED, year=cycle.year),
+        message,
         at=now,
         facts={"cycle": cycle.code, "year": cycle.year},
     )

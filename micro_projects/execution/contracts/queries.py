@@ -8,6 +8,7 @@ from sqlalchemy import func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
+from micro_projects.cycles.queries import select_year_ids
 from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement.models import Award, Quotation
@@ -50,7 +51,8 @@ def office(project: Project) -> str:
 def on_notice_elsewhere(project: Project) -> Money:
     """Return how much of the variation reserve other projects' variations on public notice will use."""
     query = select(func.sum(Variation.amount)).join(SubjectRow, SubjectRow.id == Variation.project_id)
-    others = (SubjectRow.cycle_id == project.cycle_id, Variation.project_id != project.id)
+    assert project.cycle_id is not None
+    others = (SubjectRow.cycle_id.in_(select_year_ids(project.cycle_id)), Variation.project_id != project.id)
     return (
         db.session.scalar(query.where(*others, Variation.state == "noticed", Variation.amount > ZERO)) or ZERO
     )

@@ -17,6 +17,7 @@ from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.contracts.queries import on_notice_elsewhere
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.funds.year.queries import find_available
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.conditions import payable
 from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, waiting
@@ -132,7 +133,7 @@ def require_within(
         require(total <= project.cap, refusals.OVER_CAP, total=total, cap=project.cap)
         assert project.cycle_id is not None
         promised = ZERO if noticed else on_notice_elsewhere(project)
-        left = max(ledger.balance(project.cycle_id, "variation_reserve") - promised, ZERO)
+        left = max(find_available(project.cycle_id, "variation_reserve") - promised, ZERO)
         require(amount <= left, refusals.OVER_RESERVE, left=left, amount=amount)
     if milestone is not None and amount < ZERO:
         limit = min(payable(milestone), ledger.balance(project.id, "contracted"))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from datetime import date, datetime
 from functools import lru_cache
@@ -38,6 +39,8 @@ from micro_projects.web.formatting import ZONE
 YEARS = range(2020, 2100)
 """The years whose start times are bound into the query."""
 
+_PER_YEAR = ("matters_solved", "of_matters_solved", "services", "of_services")
+"""Counts that already cover the whole year, whichever batch they are read with."""
 DECIDED = frozenset(PROPOSAL.finals) - {"withdrawn", "merged"}
 ACCEPTED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
 """Project states that count as in use. Earlier releases kept `in_use_on` after an acceptance was overturned."""
@@ -96,22 +99,26 @@ def _read(rows: Sequence[Any]) -> Sequence[Year]:
     ids, at = [row[0] for row in rows], now()
     days, totals = _days(ids), load_totals(ids)
     postings, milestones = timeliness.check_postings(ids, at), timeliness.check_milestones(ids, at)
-    years_ = []
+    sums: defaultdict[tuple[str, str, str, int], dict[str, int]] = defaultdict(dict)
+    durations: defaultdict[tuple[str, str, str, int], list[int]] = defaultdict(list)
     for cycle_id, code, name, name_en, year, *counted in rows:
         counts = dict(zip(_counts(YEARS), (int(one or 0) for one in counted), strict=True))
         counts |= _name_totals(totals[cycle_id])
         for share, checked in (("notices_in_time", postings), ("milestones_in_time", milestones)):
             counts |= {share: sum(checked[cycle_id]), f"of_{share}": len(checked[cycle_id])}
-        years_.append(Year(code, name, name_en, year, Figures(enough(counts), days.get(cycle_id, []))))
-    return years_
+        key = (code, name, name_en, year)
+        for figure, count in counts.items():  # add up the year's batches
+            sums[key][figure] = count + (0 if figure in _PER_YEAR else sums[key].get(figure, 0))
+        durations[key].extend(days.get(cycle_id, []))
+    return [Year(*key, Figures(enough(counts), durations[key])) for key, counts in sums.items()]
 
 
 def _name_totals(totals: Totals) -> dict[str, int]:
     """Return a budget cycle's financial totals in fen, keyed by performance indicator code."""
     amounts = {
-        "granted": totals.public,
+        "granted": totals.public - totals.from_batches,
         "contributed": totals.contributed,
-        "total": totals.total,
+        "total": totals.total - totals.from_batches,
         "unallocated": totals.unallocated,
         "committed": totals.committed,
         "paid": totals.paid,

@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.queries import select_paying
+from micro_projects.cycles.queries import select_paying, select_year_ids
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.conduct import queries as conduct
@@ -193,7 +193,7 @@ def around(trouble: Matter, year: int) -> tuple[int, bool]:
     urgent reserve money left).
     """
     paying = select_paying(trouble.place_id, year).with_only_columns(Cycle.id).correlate(None)
-    reserves = select(Cycle.id).join(LedgerAccount, LedgerAccount.owner_id == Cycle.id)
+    reserves = select(Cycle.id).join(LedgerAccount, LedgerAccount.owner_id.in_(select_year_ids(Cycle.id)))
     is_open = reserves.where(
         Cycle.id == paying.scalar_subquery(),
         Cycle.state == "open",

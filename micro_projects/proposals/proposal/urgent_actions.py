@@ -12,6 +12,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.queries import history
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import KINDS
+from micro_projects.cycles.queries import list_batches
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log import queries as notices
@@ -46,7 +47,8 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     require(
         words.estimate <= min(left, cap), rules.URGENT_TOO_DEAR, estimate=words.estimate, left=left, cap=cap
     )
-    require("not_ratified" not in queries.states(cycle.id), rules.NOT_RATIFIED)
+    for batch in list_batches(cycle.place_id, cycle.year):
+        require("not_ratified" not in queries.states(batch.id), rules.NOT_RATIFIED)
     proposal = new_row(by, cycle, author, words, now)
     proposal.copied_from_id = matter
     give_number(proposal, cycle, queries.next_number(cycle.id), now)
