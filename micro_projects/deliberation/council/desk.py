@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import desk_queries
 from micro_projects.deliberation.council.convening.actions import undecided
+from micro_projects.deliberation.council.paper.rules import RECORDABLE, TIME_TO_RECORD
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.rules import COLLECTING
 from micro_projects.disclosure.desk import ENTRANTS, NOT_YET
@@ -29,6 +30,9 @@ REQUIRED = N_("成员要求就“%(topic)s”开会：请召集")
 REQUIRED_BY_RESIDENTS = N_("居民联名要求就“%(topic)s”开会：请召集")
 SUPPORT = N_("有成员要求就“%(topic)s”开会：看是否联署")
 CONVENE = N_("有%(n)d项等议事会表决，还没有列入会议：请通知开会")
+ENTER_RECORD = N_("会议%(session)s：补录纸面记录")
+CORRECT_RECORD = N_("会议%(session)s：更正被退回的纸面记录")
+CONFIRM_RECORD = N_("会议%(session)s：由一位到会成员核对纸面记录")
 OFFICE = N_("会议%(session)s交街道决定的一项：请决定")
 
 
@@ -40,7 +44,11 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     items = [
         item
         for line in desk_queries.sessions(actor, now.astimezone(ZONE).date())
-        for item in _of_session(line, actor.roles_in(line.path), now)
+        for item in (
+            _list_paper_tasks(line, actor)
+            if _awaits_record(line, now)
+            else _of_session(line, actor.roles_in(line.path), now)
+        )
     ]
     for line in desk_queries.requirements(actor):
         there = actor.roles_in(line.path)
@@ -85,6 +93,25 @@ def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
         until = min((due.until - ahead for due in waiting if due.until), default=None)
         items.append(DeskItem(CONVENE, "council.convene", {"place": place}, until, {"n": len(waiting)}))
     return items
+
+
+def _awaits_record(line: desk_queries.SessionLine, now: datetime) -> bool:
+    """Return whether a session was not opened on its day, or already has a paper record."""
+    past = now.astimezone(ZONE).date() > line.starts_at.astimezone(ZONE).date()
+    return line.state in RECORDABLE and (past or line.paper is not None)
+
+
+def _list_paper_tasks(line: desk_queries.SessionLine, actor: Actor) -> list[DeskItem]:
+    """Return the actor's task of entering, correcting or confirming a session's paper record."""
+    record, moderates = line.paper, "moderator" in actor.roles_in(line.path)
+    until = (record.entered_at if record else line.starts_at) + TIME_TO_RECORD
+    args, facts = {"code": line.code}, {"session": line.code}
+    if record is None or record.reviewed_by is not None:
+        what = CORRECT_RECORD if record else ENTER_RECORD
+        return [DeskItem(what, "council.enter_record", args, until, facts)] if moderates else []
+    reviews = record.may_be_reviewed_by(actor.id)
+    task = DeskItem(CONFIRM_RECORD, "council.review_record", args, until, facts, waits=not reviews)
+    return [task] if reviews or moderates else []
 
 
 def _of_session(line: desk_queries.SessionLine, roles: set[str], now: datetime) -> list[DeskItem]:

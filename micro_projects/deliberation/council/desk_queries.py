@@ -21,6 +21,7 @@ from micro_projects.deliberation.council.apologies.models import Apology
 from micro_projects.deliberation.council.committee.models import CommitteeMember
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
 from micro_projects.deliberation.council.motions.office_queries import barred_choices, reviewed
+from micro_projects.deliberation.council.paper.models import PaperRecord
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
@@ -56,6 +57,8 @@ class SessionLine(NamedTuple):
     """Whether this user made the first entry of the random draw's number; another person must make the second."""
     called: bool = True
     """Whether this member is invited; a committee session invites only the committee's members."""
+    paper: PaperRecord | None = None
+    """The session's newest paper record."""
 
     @property
     def too_few(self) -> bool:
@@ -93,6 +96,12 @@ def _sessions(actor: Actor, on: date) -> Executable:
         CommitteeMember.committee_id == CouncilSession.committee_id,
         CommitteeMember.person_id == actor.person_id,
     )
+    newest_record = (
+        select(func.max(PaperRecord.id))
+        .where(PaperRecord.session_id == CouncilSession.id)
+        .correlate(CouncilSession)
+        .scalar_subquery()
+    )
     return (
         select(
             SubjectRow.code,
@@ -111,10 +120,13 @@ def _sessions(actor: Actor, on: date) -> Executable:
             SubjectRow.path,
             Lot.first_entered_by == actor.person_id,
             CouncilSession.committee_id.is_(None) | on_committee.correlate(CouncilSession),
+            PaperRecord,
         )
+        .select_from(CouncilSession)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .outerjoin(Minutes, Minutes.session_id == CouncilSession.id)
         .outerjoin(Lot, Lot.id == Minutes.lot_id)
+        .outerjoin(PaperRecord, PaperRecord.id == newest_record)
         .where(CouncilSession.state.in_((*LIVE, "minutes_drafted")), _mine(SubjectRow.path, actor))
         .order_by(CouncilSession.starts_at)
     )

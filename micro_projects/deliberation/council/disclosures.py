@@ -35,6 +35,12 @@ KINDS = (
         "session.adjourn",
     ),
     DisclosureKind(
+        "session.unrecorded",
+        N_("没有会议记录"),
+        N_("会议没有在系统里召开，期限内也没有经确认的纸面记录时公开。"),
+        "session.adjourn",
+    ),
+    DisclosureKind(
         "session.minutes",
         N_("会议纪要"),
         N_("会议纪要生效时公开全文、每项表决的票数和更正意见。"),

@@ -9,6 +9,7 @@ from typing import Any
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, exists, select
 
+from micro_projects.community.files import hookspecs as file_hooks
 from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.journal.models import IsSubject, SubjectRow
 from micro_projects.community.letters import hookspecs as letter_hooks
@@ -23,6 +24,7 @@ from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.deliberation.council.motions.queries import select_with_office
+from micro_projects.deliberation.council.paper.queries import may_open_scan
 from micro_projects.deliberation.council.seats import desk as seat_desk
 from micro_projects.deliberation.council.sessions import actions, queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
@@ -120,6 +122,7 @@ def lot_wanted() -> ColumnElement[bool]:
 
 
 BINDINGS = (
+    file_hooks.check_file_owner.bind("session", may_open_scan),
     disclosure_hooks.select_lot_needed.bind(LOT_PURPOSE, lot_wanted),
     letter_hooks.describe_subjects.bind("session", describe),
     journal_hooks.find_interested_people.bind("session", interested),

@@ -8,6 +8,8 @@ from datetime import datetime, timedelta
 from micro_projects.deliberation.council.live import queries as live_queries
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.models import Minutes
+from micro_projects.deliberation.council.paper.queries import find_record
+from micro_projects.deliberation.council.paper.rules import TIME_TO_RECORD
 from micro_projects.deliberation.council.requirements import actions as requirement_actions
 from micro_projects.deliberation.council.requirements.models import Requirement
 from micro_projects.deliberation.council.seats import jobs as seat_jobs
@@ -22,17 +24,24 @@ from micro_projects.kernel.jobs import Due, Job, require_due
 
 
 def forgotten(now: datetime) -> Iterator[Due]:
-    """Yield a job for each session still unfinished a day after it opened or was due to start."""
+    """Yield a job for each session that was left open, or whose paper record is overdue."""
     for session in queries.live_since(now - rules.FORGOTTEN):
-        since = session.opened_at or session.starts_at
-        yield Due(f"{session.id}", since + rules.FORGOTTEN)
+        if (deadline := _find_deadline(session)) <= now:
+            yield Due(f"{session.id}", deadline)
+
+
+def _find_deadline(session: CouncilSession) -> datetime:
+    """Return when the scheduler ends an unfinished session."""
+    if session.opened_at is not None:
+        return session.opened_at + rules.FORGOTTEN
+    record = find_record(session.id)
+    return (record.entered_at if record else session.starts_at) + TIME_TO_RECORD
 
 
 def adjourn(due: Due, now: datetime) -> None:
     """Adjourn the abandoned session named by `due`."""
     session = db.session.get_one(CouncilSession, int(due.key))
-    since = session.opened_at or session.starts_at
-    require_due(session.state in queries.LIVE and since + rules.FORGOTTEN <= now)
+    require_due(session.state in queries.LIVE and _find_deadline(session) <= now)
     actions.adjourn_forgotten(CLOCK_ACTOR, session, now)
 
 

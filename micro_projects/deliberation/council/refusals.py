@@ -1,8 +1,10 @@
 """Error messages for the council."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 
-from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.refusal import N_, Refusal, Refused
 
 NO_SESSION = Refusal("no_session", N_("没有这次会议。"), N_("请从社区的会议列表查找。"), 404)
 NO_ITEM = Refusal("no_item", N_("这次会议没有这个议题或动议。"), N_("请返回会议页面，刷新后再办。"), 404)
@@ -224,3 +226,18 @@ MEMBER_IS_NO_OBSERVER = Refusal(
     "member_is_no_observer", N_("议事会成员到会签到即可，不占旁听席。"), N_("请按时到会。"), 422
 )
 NOT_OBSERVER = Refusal("not_observer", N_("没有找到这份旁听报名。"), N_("可能已经取消。"), 404)
+TOO_LATE_TO_OPEN = Refusal(
+    "too_late_to_open",
+    N_("通知的开会日期已经过了，不能再签到、开会。"),
+    N_("会已经开过的，请在会议页面补录纸面记录；没有开的，请另行通知。"),
+)
+
+
+@contextmanager
+def name_item(number: int) -> Iterator[None]:
+    """Add an agenda item's number to any `Refused` raised in the block, for forms that cover several items."""
+    try:
+        yield
+    except Refused as refused:
+        refused.facts["agenda_item"] = number
+        raise

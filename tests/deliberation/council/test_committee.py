@@ -340,9 +340,10 @@ def test_no_check_in_begins_for_a_committee_that_was_replaced(council: Council, 
     carry(council)
     council.code = beside
     page = Person(council.app, "moderator").press(f"/sessions/{council.code}/chair", "开始签到", 409)
-    assert "过一天自行休会" in page.text
-    council.pass_days(1)
-    assert council.session.state == "adjourned"
+    assert "登记为没有召开" in page.text
+    Person(council.app, "moderator").press(f"/sessions/{council.code}", "登记为没有召开", reason="已经换届")
+    council.tick()
+    assert council.session.state == "cancelled"
 
 
 def test_its_page_tells_what_was_called_off_and_where_earlier_sessions_are(

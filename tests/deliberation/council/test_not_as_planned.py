@@ -230,9 +230,9 @@ def test_a_session_left_lying_with_its_quorum_is_not_said_to_have_lacked_it(
     else:
         council.begin()
         council.come(*range(1, 17))
-    council.pass_days(1)
+    council.pass_days(1 if opened else 10)
     assert queries.without_quorum(council.founded.community) == [False]
-    (said,) = published("session.adjourned")
+    (said,) = published("session.adjourned" if opened else "session.unrecorded")
     assert "needed" not in said
     resident = Person(council.app, "resident01")
     for path in (f"/sessions/{council.code}", "/c/FT-LH/sessions"):

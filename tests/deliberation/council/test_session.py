@@ -258,13 +258,13 @@ def test_a_third_session_after_two(council: Council, waiting: Waiting) -> None:
 
 def test_nobody_opened_it(council: Council, waiting: Waiting) -> None:
     council.convene()
-    council.clock.move_to(council.session.starts_at + timedelta(hours=23, minutes=59))
+    council.clock.move_to(council.session.starts_at + timedelta(days=9, hours=23, minutes=59))
     council.tick()
     assert council.session.state == "convened"
     council.clock.forward(timedelta(days=40))
     council.tick()
     assert council.session.state == "adjourned"
-    assert council.session.without_quorum
+    assert not council.session.without_quorum
     assert len(convening_actions.due_motions(council.founded.community, council.now)) == 1
 
 

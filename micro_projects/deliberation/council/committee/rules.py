@@ -49,7 +49,7 @@ NO_COMMITTEE = Refusal(
 REPLACED = Refusal(
     "committee_replaced",
     N_("这一届常务委员会已由新一届取代，不能再开会或表决。"),
-    N_("还能取消的会议请取消，已经开会的请闭会，其余的过一天自行休会；事项请列入另一次会议。"),
+    N_("还能取消的会议请取消，已经开会的请闭会，其余的请登记为没有召开；事项请列入另一次会议。"),
 )
 TIME_OVER = Refusal(
     "no_committee",

@@ -145,6 +145,7 @@ def session_page(code: str, **forms: Any) -> str:
         seated=bool(who and who.person_id in hall.names),
         decides=decides,
         barred=barred_choices(who, waiting, at) if who and decides else {},
+        past=at.astimezone(ZONE).date() > queries.day_of(one),
         before=at < one.starts_at,
         before_open=before_open,
         observers=observer_queries.places(one, who.person_id if who else None) if before_open else None,

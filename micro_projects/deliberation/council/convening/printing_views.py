@@ -145,19 +145,22 @@ def _minutes(code: str) -> Document:
         documents.numbered(paragraphs, notes),
     ]
     if signers:
-        rows = [[_part(line), line.name, moment(line.at) if line.at else ""] for line in signers]
+        rows = [
+            [_part(line, minutes.on_paper), line.name, moment(line.at) if line.at else ""] for line in signers
+        ]
         columns = [(_("身份"), "text"), (_("姓名"), "text"), (_("签署"), "text")]
         pieces += [
             documents.table(_("签署"), columns, rows),
-            documents.signatures([f"{_part(line)} {line.name}" for line in signers]),
+            documents.signatures([f"{_part(line, minutes.on_paper)} {line.name}" for line in signers]),
         ]
     dated = minutes.stood_at or minutes.drafted_at
     return Document(_("居民议事会会议纪要"), place.name, code, dated, pieces)
 
 
-def _part(line: queries.SignLine) -> str:
-    """Return the translated label of a signer's role: chair or randomly drawn member."""
-    return str(_("召集人") if line.part == "chair" else _("抽签成员"))
+def _part(line: queries.SignLine, on_paper: bool) -> str:
+    """Return the translated label of a signer's role: chair, confirming attendee or randomly drawn member."""
+    member = _("到会成员") if on_paper else _("抽签成员")
+    return str(_("召集人") if line.part == "chair" else member)
 
 
 def _correction(one: queries.Correction) -> str:

@@ -24,6 +24,7 @@ def state(hall: SessionState, floor: Floor) -> dict[str, Any]:
     """
     session = hall.session
     running = session.state in RUNNING
+    joined = [item.number for item in hall.joined_items]
     return {
         "code": session.code,
         "state": session.state if running or session.state == "cancelled" else "over",
@@ -38,6 +39,7 @@ def state(hall: SessionState, floor: Floor) -> dict[str, Any]:
         "items": [_item(hall, item) for item in hall.items] if running else [],
         "speaking": _speaking(hall, floor) if running else {"now": None, "paused": None, "waiting": []},
         "presence": _presence(hall) if running else {},
+        **({"joined": joined} if joined else {}),
     }
 
 

@@ -30,6 +30,7 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import Page, handle_form
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, said_wrong
 from micro_projects.web.optimistic_lock import hash_version
 from micro_projects.web.preview import publish
@@ -61,6 +62,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
         move=move or Move(None),
         extra=extra,
         ready=rules.may_check_in(now(), session.starts_at),
+        past=now().astimezone(ZONE).date() > queries.day_of(session),
         started=now() >= session.starts_at,
         expected=apology_queries.expected(hall),
         rules=rules,

@@ -49,6 +49,10 @@ WITHOUT_CHAIR = N_(
     "居民议事会会议%(session)s的纪要公开：议决%(decided)d项，其中通过%(carried)d项；抽签成员已经签署，"
     "主持会议的召集人已经离任，没有签署，附此保留意见。"
 )
+FROM_PAPER = N_(
+    "居民议事会会议%(session)s的纪要公开：议决%(decided)d项，其中通过%(carried)d项；"
+    "由召集人按纸面记录补录，另一位到会成员确认。"
+)
 SOON = timedelta(minutes=5)
 
 
@@ -72,6 +76,32 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     The chair becomes a signer; so do the attending members if there are too few for a random draw.
     """
     hall = halls.load_session_state(session)
+    minutes = _store_draft(by, hall, now)
+    assert session.chair_id is not None
+    people = [*hall.came, session.chair_id]
+    told = build_message(notifications.DRAFTED, session=session.code, until=minutes.due_at)
+    inbox.send_notification(people, told, f"/sessions/{session.code}/minutes", now)
+    if len(_drawable(hall, minutes)) <= rules.SIGNERS:
+        _signers_are(session, minutes, _drawable(hall, minutes), now)
+    return minutes
+
+
+def publish_paper_minutes(by: Actor, chair: Actor, session: CouncilSession, now: datetime) -> None:
+    """Draft and finalise the minutes of a paper record that `chair` entered and `by` has just confirmed.
+
+    The paper is already signed, so these two stand in for the drawn signers.
+    """
+    minutes = _store_draft(chair, halls.load_session_state(session), now)
+    _add_signer(minutes, by.id, "member")
+    text_hash = hash_of(text_of(minutes, []))
+    for signer in (chair, by):
+        db.session.add(Signature(session_id=session.id, person_id=signer.id, text_hash=text_hash, at=now))
+    _stand(by, session, minutes, "sign", now)
+
+
+def _store_draft(by: Actor, hall: halls.SessionState, now: datetime) -> Minutes:
+    """Generate, store and return a session's draft minutes, with the chair as their first signer."""
+    session = hall.session
     paragraphs: list[Any] = [*drafting.draft(drafting_record.read(session, hall))]
     minutes = Minutes(
         session_id=session.id,
@@ -86,11 +116,6 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     assert session.chair_id is not None
     _add_signer(minutes, session.chair_id, "chair")
     journal.apply_transition(session, rules.SESSION, "draft", by=by, at=now)
-    people = [*hall.came, session.chair_id]
-    told = build_message(notifications.DRAFTED, session=session.code, until=minutes.due_at)
-    inbox.send_notification(people, told, f"/sessions/{session.code}/minutes", now)
-    if len(_drawable(hall, minutes)) <= rules.SIGNERS:
-        _signers_are(session, minutes, _drawable(hall, minutes), now)
     return minutes
 
 
@@ -357,7 +382,8 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
         "decided": len(decided),
         "carried": sum(m.choice == "carry" for m in decided),
     }
-    words = WITHOUT_CHAIR if without_chair(minutes) else RESERVED if minutes.reservation else STOOD
+    signed = FROM_PAPER if minutes.on_paper else STOOD
+    words = WITHOUT_CHAIR if without_chair(minutes) else RESERVED if minutes.reservation else signed
     disclose_about(
         session,
         "session.minutes",

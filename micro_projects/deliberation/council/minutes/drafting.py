@@ -10,6 +10,7 @@ from typing import Any, TypeAlias
 from micro_projects.deliberation.council.minutes import drafting_words as words
 from micro_projects.deliberation.council.minutes.drafting_items import items
 from micro_projects.deliberation.council.minutes.drafting_record import Record
+from micro_projects.deliberation.council.paper.models import PaperRecord
 from micro_projects.deliberation.council.sessions.hall import choice_of
 from micro_projects.deliberation.council.sessions.models import Attendance
 from micro_projects.deliberation.council.sessions.wording import kept
@@ -29,7 +30,9 @@ def draft(record: Record) -> list[Paragraph]:
     """Return the paragraphs of the minutes: time and venue, attendance, arrivals and departures, items, and
     closing.
     """
-    told = [_how(record), _present(record), _on_the_way(record), *items(record)]
+    # A paper record says who missed each vote, but not when they came or left.
+    course = _describe_entry(record, record.paper) if record.paper else _on_the_way(record)
+    told = [_how(record), _present(record), course, *items(record)]
     if not record.hall.items:
         told.append([build_message(words.NOTHING)])
     told.append(_ended(record))
@@ -53,11 +56,24 @@ def _how(record: Record) -> list[Sentence]:
     return [how, build_message(words.THIRD)] if session.third else [how]
 
 
+def _describe_entry(record: Record, paper: PaperRecord) -> list[Sentence]:
+    """Draft the sentence on when a paper record was entered and who confirmed it."""
+    assert paper.reviewed_by is not None
+    facts = {
+        "chair": record.chair,
+        "at": {"moment": paper.entered_at.isoformat()},
+        "name": record.hall.named[paper.reviewed_by],
+        "scan": paper.scan.sha256.hex(),
+    }
+    return [Sentence(words.ENTERED_AFTERWARDS, facts)]
+
+
 def _present(record: Record) -> list[Sentence]:
     """Draft the sentences on the opening quorum, attendance, absences and observers."""
     hall = record.hall
     opening = next(c for c in record.checks if c.occasion == "opening")
-    said = [build_message(words.QUORUM, base=opening.base, needed=opening.needed, present=opening.present)]
+    quorum = words.PAPER_QUORUM if record.paper else words.QUORUM
+    said = [build_message(quorum, base=opening.base, needed=opening.needed, present=opening.present)]
     first = _at_opening(record)
     for channel, text in words.CAME.items():
         said += _named(text, [hall.named[a.person_id] for a in first if a.channel == channel])
@@ -74,6 +90,8 @@ def _at_opening(record: Record) -> list[Attendance]:
     """Return the attendance rows of the members present when the session opened, in seat order."""
     hall, opened = record.hall, record.hall.session.opened_at
     assert opened is not None
+    if record.paper:
+        return [hall.came[person] for person in record.paper.proceedings.attendance]
     there = {
         a.person_id: a
         for a in hall.attendance
@@ -139,7 +157,7 @@ def _ended(record: Record) -> list[Sentence]:
     if later:
         said.append(build_message(words.NEXT_TIME, items=listed(later)))
     ends = [c for c in record.checks if c.occasion == "closing"]
-    if ends:
+    if ends and not record.paper:
         last = ends[-1]
         short = last.present < last.needed
         if short and session.quorum_lost_at is not None and record.quorum and not record.quorum[-1].met:

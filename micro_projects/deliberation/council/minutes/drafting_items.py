@@ -22,11 +22,11 @@ def items(record: Record) -> Iterator[list[Sentence]]:
         motions = record.hall.motions_on(item)
         yield _head(record, item)
         for motion in (m for m in motions if m.kind == "recuse"):
-            yield _motion(record.hall, item, motion)
+            yield _motion(record, item, motion)
         talked = _discussion(record, item)
         yield talked
         for motion in (m for m in motions if m.kind != "recuse"):
-            yield _motion(record.hall, item, motion)
+            yield _motion(record, item, motion)
         if item.state == "put_off":
             yield [build_message(_why_put_off(record.hall, item, motions, talked))]
 
@@ -56,8 +56,12 @@ def _head(record: Record, item: AgendaItem) -> list[Sentence]:
     said = [build_message(words.ITEM, number=item.number, title=_quoted(item.title, item.title_facts))]
     if item.paper_hash is not None and record.hall.motions_on(item):
         said.append(build_message(words.PAPERS))
+    if item.taken_with is not None and item.state == "decided":
+        said.append(build_message(words.JOINED, number=item.taken_with))
     for stood in record.hall.recusals.get(item.id, ()):
-        if stood.source == "declared":
+        if stood.source == "declared" and record.paper and not stood.reason:
+            said.append(build_message(words.NOTED_WITHOUT_REASON, name=stood.name))
+        elif stood.source == "declared":
             how = words.NOTED if (item.number, stood.person_id) in record.noted else words.DECLARED
             said.append(build_message(how, name=stood.name, reason=_unstopped(stood.reason)))
         elif stood.source == "found":
@@ -127,13 +131,14 @@ def _name(hall: SessionState, speech: Speech) -> str:
     return hall.named.get(speech.person_id, "")
 
 
-def _motion(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence]:
+def _motion(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
     """Draft the sentences on one motion: how it was moved, who seconded it and its outcome."""
+    hall = record.hall
     said = [_opener(hall, item, motion)]
     if motion.seconded_by is not None and not motion.part and not _replaces(hall, item, motion):
         said.append(build_message(words.SECONDED, seconder=hall.named.get(motion.seconded_by, "")))
     if motion.state in ("carried", "lost"):
-        said += _vote(hall, item, motion)
+        said += _vote(record, item, motion)
     elif motion.state in words.RESULT:
         said.append(build_message(words.RESULT[motion.state]))
     return said
@@ -164,8 +169,9 @@ def _replaces(hall: SessionState, item: AgendaItem, motion: Motion) -> bool:
     )
 
 
-def _vote(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence]:
+def _vote(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
     """Draft the sentences on a motion's vote: method, quorum, counts and result."""
+    hall = record.hall
     counts: Mapping[str, Any] = {
         "base": motion.base,
         "quorum": motion.quorum,
@@ -183,13 +189,14 @@ def _vote(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence
         left = (motion.entitled or 0) - sum(n or 0 for n in (motion.ayes, motion.noes, motion.abstentions))
         said += [build_message(words.NOT_CAST, count=left)] if left else []
     else:
-        said += _by_name(hall, item, motion)
+        said += _by_name(record, item, motion)
     tied = motion.state == "lost" and motion.ayes == motion.noes
     return [*said, build_message(words.TIED if tied else words.RESULT[motion.state])]
 
 
-def _by_name(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sentence]:
+def _by_name(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
     """Draft the sentences naming how each member voted and who was present but did not vote."""
+    hall = record.hall
     votes, said = hall.votes.get(motion.id, []), []
     for choice in rules.VOTES:
         names = [v.name for v in votes if v.choice == choice]
@@ -197,6 +204,9 @@ def _by_name(hall: SessionState, item: AgendaItem, motion: Motion) -> list[Sente
             said.append(build_message(words.BY_NAME[choice], names={"names": names}))
     aside = hall.recusals.get(item.id, ())  # includes former members
     out = {v.person_id for v in votes} | {one.person_id for one in aside} | {motion.target_id}
+    if record.paper:
+        away = [hall.named[person] for person in record.paper.proceedings.attendance if person not in out]
+        return [*said, build_message(words.AWAY, names={"names": away})] if away else said
     at = motion.declared_at
     assert at is not None
     silent = [

@@ -13,6 +13,8 @@ from sqlalchemy import select
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.observers import queries as observer_queries
+from micro_projects.deliberation.council.paper.models import PaperRecord
+from micro_projects.deliberation.council.paper.queries import find_record
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
 from micro_projects.deliberation.council.recusals.queries import OpenChallenge
 from micro_projects.deliberation.council.sessions import hall as halls
@@ -50,11 +52,14 @@ class Record:
     """(item number, person id) of each recusal that the chair recorded on a member's behalf."""
     observers: int
     """Number of observers with a seat. Their names are not published."""
+    paper: PaperRecord | None = None
+    """The confirmed record of a session held on paper."""
 
 
 def read(session: CouncilSession, hall: halls.SessionState | None = None) -> Record:
     """Load the `Record` for drafting a session's minutes. Pass `hall` to reuse an already loaded session state."""
     places = observer_queries.observers(session)
+    paper = find_record(session.id)
     return Record(
         hall=hall or halls.load_session_state(session),
         place=db.session.get_one(Place, session.place_id).name,
@@ -65,6 +70,7 @@ def read(session: CouncilSession, hall: halls.SessionState | None = None) -> Rec
         quorum=_quorum(session),
         noted=_noted(session),
         observers=sum(one.seat is not None for one in places),
+        paper=paper if paper and paper.confirmed else None,
     )
 
 

@@ -2,10 +2,11 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint, exists
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
+from micro_projects.deliberation.council.paper.models import PaperRecord
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 
@@ -30,6 +31,11 @@ class Minutes(Base):
     """
     is_withheld: Mapped[bool] = column_property(
         telling.is_withheld("session", session_id, "session.minutes", "minutes")
+    )
+    on_paper: Mapped[bool] = column_property(
+        exists()
+        .where(PaperRecord.session_id == session_id, PaperRecord.confirmed)
+        .correlate_except(PaperRecord)
     )
 
 

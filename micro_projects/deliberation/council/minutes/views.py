@@ -76,6 +76,7 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
         else False,
         moderates=may(who, "minutes.name_lot", place.id, place.path),
         enters=may(who, "minutes.enter_number", place.id, place.path),
+        reads_record=may(who, "session.read_record", place.id, place.path),
         may_suggest=bool(who and drafted and minutes_actions.may_suggest(who, session)),
         number_ready=bool(lot and lot.number_due_at <= now()),
         extra=extra,

@@ -31,6 +31,7 @@ from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message,
 DEFER = N_("本件顺延到下次会议再议。")
 REFER = N_("本件不作为提案表决，转为诉求交有关单位办理。")
 TABLE = N_("本项搁置，留待下次会议。")
+PROCEDURAL_TEXTS = {"defer": DEFER, "refer": REFER, "table": TABLE}
 RECUSE = N_("%(name)s回避第%(item)d项，不参加这一项的讨论和表决。")
 AS_TYPED = actions.AS_TYPED
 REWORDED_MOTIONS = {
@@ -52,6 +53,7 @@ def open_item(by: Actor, session: CouncilSession, item: AgendaItem, now: datetim
     hall = halls.load_session_state(session)
     require(hall.current is None, refusals.OTHER_ITEM_OPEN)
     require(papers_fresh(item, session.place_id, now), refusals.NOT_DUE_ANY_MORE)
+    item.taken_with = None  # it may have dropped out of a joint vote
     journal.apply_transition(item, rules.ITEM, "open", by=by, at=now, session=session.code)
     recusal_actions.find_recusals(session, item, now)
     for challenge in recusal_queries.open_challenges(item.id):
@@ -139,11 +141,11 @@ def move_motion(
     else:
         require(kind in rules.PROCEDURAL.get(item.purpose, ()), refusals.NOT_THIS_KIND)
         require(hall.voting is None, refusals.VOTE_RUNNING)
-    sentence = {
-        "defer": build_message(DEFER),
-        "refer": build_message(REFER),
-        "table": build_message(TABLE),
-    }.get(kind, build_message(AS_TYPED, text=text))
+    sentence = (
+        build_message(PROCEDURAL_TEXTS[kind])
+        if kind in PROCEDURAL_TEXTS
+        else build_message(AS_TYPED, text=text)
+    )
     require(text or sentence.msgid != AS_TYPED, refusals.EMPTY_TEXT)
     facts = facts_of(sentence)
     motion = new_motion(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from fractions import Fraction
 
@@ -122,6 +122,18 @@ def record_others(
     for person_id in people:
         if person_id in hall.here and hall.here[person_id].channel != "online" and person_id not in voted:
             _cast(by, hall, motion, person_id, "yes", now)
+
+
+def take_recorded_vote(
+    by: Actor, session: CouncilSession, motion: Motion, choices: Mapping[int, str], now: datetime
+) -> None:
+    """Call and declare a vote whose `choices`, by person id, were already given: on paper or in a joint vote."""
+    if call_vote(by, session, motion, now, ends=False) == "voting":
+        hall = halls.load_session_state(session)
+        for person_id, choice in choices.items():
+            _cast(by, hall, motion, person_id, choice, now)
+        db.session.flush()
+        declare(by, session, motion, now, ends=False)
 
 
 def _cast(by: Actor, hall: SessionState, motion: Motion, person_id: int, choice: str, now: datetime) -> None:

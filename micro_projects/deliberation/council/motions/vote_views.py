@@ -8,12 +8,14 @@ from flask import request
 
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.live.views import back, chosen, others, ticked
-from micro_projects.deliberation.council.motions import vote_actions, vote_rules
+from micro_projects.deliberation.council.live.views import back, chair_page, chosen, others, ticked
+from micro_projects.deliberation.council.motions import joint_actions, vote_actions, vote_rules
 from micro_projects.deliberation.council.sessions import queries, rules
+from micro_projects.deliberation.council.sessions.wording import format_item_refusal
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
+from micro_projects.web.form_handling import handle_form
 from micro_projects.web.transactions import begin_write
 
 
@@ -87,5 +89,30 @@ def declare(code: str, number: int) -> Any:
     session = queries.session(code)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
-        vote_actions.declare(get_actor(), session, motion, at, ends=False)
+        joint_actions.declare_results(get_actor(), session, motion, at)
     return back(code, False)
+
+
+@bp.post("/sessions/<code>/joint-vote")
+@allow("motion.call")
+def call_joint_vote(code: str) -> Any:
+    """Call one vote on the ticked agenda items."""
+    session, numbers = queries.session(code), set(request.form.getlist("item", type=int))
+    return handle_form(
+        None,
+        lambda at: joint_actions.call_joint_vote(get_actor(), session, numbers, at),
+        lambda refused: chair_page(code, extra=format_item_refusal(refused)),
+        lambda _: back(code, False),
+        within=begin_write,
+    )
+
+
+@bp.post("/sessions/<code>/items/<int:number>/separate")
+@allow("session.separate_item")
+def request_separate_vote(code: str, number: int) -> Any:
+    """Keep an agenda item out of any joint vote."""
+    session = queries.session(code)
+    item = queries.item(session.id, number)
+    with begin_write() as at:
+        joint_actions.request_separate_vote(get_actor(), session, item, at)
+    return back(code, own="chair" not in request.form)

@@ -40,6 +40,7 @@ ADJOURNED = N_(
     "已经议决的有效，其余留待下次会议。"
 )
 LEFT_LYING = N_("居民议事会会议%(session)s过了一天还没有结束，自行休会：已经议决的有效，其余留待下次会议。")
+UNRECORDED = N_("居民议事会会议%(session)s在期限内没有经确认的会议记录，议题留待下次会议。")
 TOPIC = N_("讨论：%(topic)s")
 AS_TYPED = "%(text)s"
 
@@ -104,6 +105,7 @@ def begin(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Start check-in for a session. Raises `Refused` more than two hours before its start time."""
     permit(by, "session.begin", session.place_id, session.path)
     require(rules.may_check_in(now, session.starts_at), refusals.TOO_EARLY, starts=session.starts_at)
+    require(not rules.is_too_late_to_open(now, session.starts_at), refusals.TOO_LATE_TO_OPEN)
     committee_limits.require_runs(session, queries.day_of(session))
     journal.apply_transition(session, rules.SESSION, "check_in", by=by, at=now)
 
@@ -133,8 +135,19 @@ def check_in_others(by: Actor, session: CouncilSession, people: Sequence[int], n
             record_presence(by, hall, person, "in_person", now)
 
 
-def record_presence(by: Actor, hall: SessionState, person_id: int, channel: str, now: datetime) -> None:
-    """Record a member's arrival by `channel`. Raises `Refused` if they are not a member or are already present."""
+def record_presence(
+    by: Actor,
+    hall: SessionState,
+    person_id: int,
+    channel: str,
+    now: datetime,
+    *,
+    came_at: datetime | None = None,
+) -> None:
+    """Record a member's arrival by `channel`, at `came_at` if it is entered afterwards.
+
+    Raises `Refused` if they are not a member or are already present.
+    """
     require(person_id in hall.names, refusals.NO_SUCH_MEMBER)
     require(person_id not in hall.here, refusals.ALREADY_HERE)
     db.session.add(
@@ -142,7 +155,7 @@ def record_presence(by: Actor, hall: SessionState, person_id: int, channel: str,
             session_id=hall.session.id,
             person_id=person_id,
             channel=channel,
-            came_at=now,
+            came_at=came_at or now,
             left_at=None,
             entered_by=by.id,
         )
@@ -185,11 +198,17 @@ def open_session(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Open a session with `by` as chair. Raises `Refused` before its start time or without a quorum."""
     permit(by, "session.open", session.place_id, session.path)
     require(now >= session.starts_at, refusals.NOT_YET_DUE, starts=session.starts_at)
+    require(not rules.is_too_late_to_open(now, session.starts_at), refusals.TOO_LATE_TO_OPEN)
     committee_limits.require_runs(session, queries.day_of(session))
-    count = halls.load_session_state(session).count()
+    mark_opened(by, halls.load_session_state(session), now, now)
+
+
+def mark_opened(by: Actor, hall: SessionState, opened_at: datetime, now: datetime) -> None:
+    """Record that `by` opened the session at `opened_at` with a quorum. The caller must check the permission."""
+    session, count = hall.session, hall.count()
     require(count.met, refusals.NO_QUORUM, **count._asdict())
-    note_count(session, "opening", count, now)
-    session.chair_id, session.opened_at = by.id, now
+    note_count(session, "opening", count, opened_at)
+    session.chair_id, session.opened_at = by.id, opened_at
     journal.apply_transition(
         session, rules.SESSION, "open", by=by, at=now, present=count.present, base=count.base
     )
@@ -234,18 +253,26 @@ def close(by: Actor, session: CouncilSession, now: datetime) -> bool:
     require(session.state == "open", refusals.NOT_OPEN)
     hall = halls.load_session_state(session)
     require(hall.voting is None, refusals.VOTE_RUNNING)
-    count = hall.count()
-    if not count.met:
+    if not hall.count().met:
         end_without_quorum(by, session, hall, now)
         return False
-    note_count(session, "closing", count, now)
-    session.ended_at = now
+    mark_closed(by, hall, now, now)
+    minutes_actions.draft(by, session, now)
+    return True
+
+
+def mark_closed(by: Actor, hall: SessionState, ended_at: datetime, now: datetime) -> None:
+    """Record that a quorate session ended at `ended_at`, postponing its remaining items.
+
+    The caller must check the permission.
+    """
+    session, count = hall.session, hall.count()
+    note_count(session, "closing", count, ended_at)
+    session.ended_at = ended_at
     _leave_rest(by, hall, now)
     journal.apply_transition(
         session, rules.SESSION, "close", by=by, at=now, present=count.present, base=count.base
     )
-    minutes_actions.draft(by, session, now)
-    return True
 
 
 @in_session
@@ -260,9 +287,18 @@ def adjourn(by: Actor, session: CouncilSession, now: datetime) -> None:
 
 @in_session
 def adjourn_forgotten(by: Actor, session: CouncilSession, now: datetime) -> None:
-    """Adjourn a session that is still unfinished a day after its start; run by the scheduler."""
+    """End a session that was left open, or never opened or recorded; run by the scheduler."""
     permit(by, "session.adjourn_forgotten", session.place_id, session.path)
-    end_without_quorum(by, session, halls.load_session_state(session), now)
+    hall = halls.load_session_state(session)
+    if session.opened_at is not None:
+        end_without_quorum(by, session, hall, now)
+        return
+    # It may have been held on paper, so nothing is claimed about its attendance.
+    _leave_rest(by, hall, now)
+    session.ended_at = now
+    journal.apply_transition(session, rules.SESSION, "adjourn", by=by, at=now)
+    message = build_message(UNRECORDED, session=session.code)
+    disclose_about(session, "session.unrecorded", message, now, {"session": session.code})
 
 
 @in_session

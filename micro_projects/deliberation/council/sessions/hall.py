@@ -189,6 +189,24 @@ class SessionState:
         """The motion whose vote is in progress, or None."""
         return next((m for m in self.motions if m.state == "voting"), None)
 
+    def may_be_joined(self, item: AgendaItem) -> bool:
+        """Return whether an item has a prescribed motion, no recusal and no request for a separate vote."""
+        return item.purpose != rules.FREE and not item.separate and not self.recused(item)
+
+    @property
+    def joinable_items(self) -> list[AgendaItem]:
+        """The waiting items that the chair may offer to take together."""
+        return [item for item in self.items if item.state == "waiting" and self.may_be_joined(item)]
+
+    @property
+    def joined_items(self) -> list[AgendaItem]:
+        """The items that the vote in progress covers, the open one first; empty unless it covers several."""
+        first = self.current
+        if first is None or self.voting is None or not self.may_be_joined(first):
+            return []
+        others = [item for item in self.joinable_items if item.taken_with == first.number]
+        return [first, *others] if others else []
+
     def pending(self, item: AgendaItem) -> list[Motion]:
         """Return an item's undecided motions in voting order: recusals, procedural motions, amendments, main
         motions.

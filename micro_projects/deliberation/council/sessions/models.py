@@ -3,7 +3,7 @@
 from datetime import datetime
 from fractions import Fraction
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
@@ -140,6 +140,10 @@ class AgendaItem(HasState, Base):
     text_zh: Mapped[str]
     paper_hash: Mapped[bytes | None]
     """Hash of the subject's text as circulated to members, if it has a text."""
+    separate: Mapped[bool] = mapped_column(default=False, server_default=false())
+    """Whether a member objected to taking the item together with others."""
+    taken_with: Mapped[int | None]
+    """The number of the item whose vote also covers this one."""
 
 
 class Attendance(Base):

@@ -215,3 +215,8 @@ CHECK_IN_EARLY = timedelta(hours=2)
 def may_check_in(now: datetime, starts_at: datetime) -> bool:
     """Return whether check-in may start, which is from two hours before the session."""
     return now >= starts_at - CHECK_IN_EARLY
+
+
+def is_too_late_to_open(now: datetime, starts_at: datetime) -> bool:
+    """Return whether a session can no longer be held live, because that would not be the one announced."""
+    return now > starts_at + FORGOTTEN

@@ -11,6 +11,8 @@ from flask_babel import gettext as _
 from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.kernel import canonical
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import Sentence, format_message
@@ -70,11 +72,24 @@ def sentence_shown(sentence: Sentence) -> str:
     return format_stored_message(sentence.msgid, facts_of(sentence))
 
 
+def format_item_error(number: int, error: str) -> str:
+    """Prefix a translated error with the agenda item it concerns."""
+    return str(_("第%(n)d项：%(error)s", n=number, error=error))
+
+
+def format_item_refusal(refused: Refused | None) -> list[str]:
+    """Return a refusal as error lines, with the agenda item that `refusals.name_item` added, if any."""
+    number = refused.facts.get("agenda_item") if refused else None
+    return [format_item_error(number, line) if number else line for line in format_refusal_lines(refused)]
+
+
 def standing(minutes: Minutes, drafted: bool) -> str:
     """Return the translated status line of the minutes, used on both the web page and the PDF."""
     if drafted:
         until = last_minute(minutes.due_at)
         return str(_("这是系统按会议记录起草的纪要，正在核对、签署，期限到%(until)s。", until=until))
+    if minutes.on_paper:
+        return str(_("纪要由召集人按纸面记录补录，经另一位到会成员确认后公开。"))
     if without_chair(minutes):
         return str(
             _("纪要已公开，有效；抽签成员已经签署，主持会议的召集人已经离任，没有签署，附此保留意见。")

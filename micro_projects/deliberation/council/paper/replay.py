@@ -1,0 +1,173 @@
+"""Run a paper record through the ordinary session actions.
+
+Only the session's own start and end are in the past. Decisions take effect, and are audited, at `now`.
+"""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.deliberation.council import refusals
+from micro_projects.deliberation.council.committee import limits as committee_limits
+from micro_projects.deliberation.council.live.now import together
+from micro_projects.deliberation.council.motions import actions as motion_actions
+from micro_projects.deliberation.council.motions import vote_actions
+from micro_projects.deliberation.council.paper import queries as paper_queries
+from micro_projects.deliberation.council.paper import rules as paper_rules
+from micro_projects.deliberation.council.paper.models import PaperRecord
+from micro_projects.deliberation.council.paper.rules import PaperVote, Proceedings
+from micro_projects.deliberation.council.recusals import actions as recusal_actions
+from micro_projects.deliberation.council.sessions import actions, queries, rules
+from micro_projects.deliberation.council.sessions.hall import SessionState, load_session_state
+from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
+from micro_projects.deliberation.council.sessions.wording import facts_of
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import require, require_found
+from micro_projects.web.i18n.messages import build_message
+
+RESULT_COLUMNS = "item_id kind target_id state base quorum entitled needed ayes noes abstentions".split()
+
+
+def compute_results(chair: Actor, session: CouncilSession, record: PaperRecord, now: datetime) -> str:
+    """Return what `replay_record` would return, or raise what it would raise, without changing anything."""
+    savepoint = db.session.begin_nested()
+    try:
+        return replay_record(chair, session, record, now)
+    finally:
+        savepoint.rollback()
+        db.session.expire_all()  # state transitions bypass the ORM's change tracking
+
+
+def replay_record(chair: Actor, session: CouncilSession, record: PaperRecord, now: datetime) -> str:
+    """Hold and close the session as recorded, or adjourn it if it had no quorum; return the results as JSON."""
+    with together(chair, session, now):
+        hall = _check_in(chair, session, record, now)
+        count = hall.count()
+        if count.met:
+            _hold(chair, hall, record, now)
+        else:
+            actions.end_without_quorum(chair, session, hall, now)
+        session.ended_at = record.ended_at
+    hall = load_session_state(session)
+    motions = [
+        {name: getattr(motion, name) for name in RESULT_COLUMNS}
+        | {"recused": sorted(hall.aside(item, motion))}
+        for item in hall.items
+        for motion in hall.motions_on(item)
+        if motion.state != "lapsed"
+    ]
+    return json.dumps({"count": count._asdict(), "quorate": count.met, "motions": motions})
+
+
+def _check_in(chair: Actor, session: CouncilSession, record: PaperRecord, now: datetime) -> SessionState:
+    """Check in the attendees as of the session's real start, and return the session state."""
+    committee_limits.require_runs(session, queries.day_of(session))
+    if session.state == "convened":
+        journal.apply_transition(session, rules.SESSION, "check_in", by=chair, at=now)
+    hall, attendance = load_session_state(session), record.proceedings.attendance
+    for person_id in hall.here:
+        require(person_id in attendance, paper_rules.CHECKED_IN, name=hall.names[person_id])
+    for person_id, channel in attendance.items():
+        if person_id not in hall.here:
+            actions.record_presence(chair, hall, person_id, channel, now, came_at=record.started_at)
+    db.session.flush()
+    return load_session_state(session)
+
+
+def _hold(chair: Actor, hall: SessionState, record: PaperRecord, now: datetime) -> None:
+    """Open the session, take the recorded votes in agenda order and close it."""
+    session, proceedings = hall.session, record.proceedings
+    actions.mark_opened(chair, hall, record.started_at, now)
+    for item in hall.items:
+        if vote := proceedings.find_vote(item.number):
+            with refusals.name_item(item.number):
+                early = paper_queries.became_due_after(item.purpose, item.subject_id, record.ended_at)
+                require(not early, paper_rules.VOTED_TOO_EARLY)
+                _decide_item(chair, session, item, vote, proceedings, now)
+    actions.mark_closed(chair, load_session_state(session), record.ended_at, now)
+
+
+def _decide_item(
+    chair: Actor,
+    session: CouncilSession,
+    item: AgendaItem,
+    vote: PaperVote,
+    proceedings: Proceedings,
+    now: datetime,
+) -> None:
+    """Record an item's recusals, the votes on any challenges, and then the vote on the item itself."""
+    hall = load_session_state(session)
+    paper_rules.check_vote(vote, proceedings.attendance, hall.names)
+    for person_id in sorted(set(vote.recused) - hall.recused(item)):
+        require(item.purpose not in rules.NO_RECUSAL, refusals.NOBODY_RECUSED)
+        recusal_actions.aside(chair, hall, item, person_id, "declared", vote.recusal_reason, now)
+        journal.write_audit_entry(
+            chair, "session.recuse", session.ref, now, item=item.number, person=person_id
+        )
+    motion_actions.open_item(chair, session, item, now)
+    hall = load_session_state(session)
+    for motion in hall.pending(item):
+        if motion.kind == "recuse" and item.state == "open" and not hall.is_moot(motion):
+            first = proceedings.find_vote(item.number, motion.target_id)
+            first = require_found(first, paper_rules.CHALLENGE_FIRST)
+            paper_rules.check_vote(first, proceedings.attendance, hall.names)
+            _take_vote(chair, session, motion, first, proceedings, now)
+    if item.state == "open":
+        _take_vote(chair, session, _put_motion(chair, hall, item, vote, now), vote, proceedings, now)
+    if item.state == "open":  # a procedural motion was lost
+        actions.put_off(chair, session, item, now)
+
+
+def _put_motion(chair: Actor, hall: SessionState, item: AgendaItem, vote: PaperVote, now: datetime) -> Motion:
+    """Return the motion that was voted on, creating it unless it is the item's prescribed one."""
+    if vote.kind != "main":
+        require(vote.kind in rules.PROCEDURAL.get(item.purpose, ()), refusals.NOT_THIS_KIND)
+        text = build_message(motion_actions.PROCEDURAL_TEXTS[vote.kind])
+    elif prescribed := hall.main_motion(item):
+        return prescribed
+    else:
+        require(vote.text, refusals.EMPTY_TEXT)
+        text = build_message(actions.AS_TYPED, text=vote.text)
+    motion = motion_actions.new_motion(hall.session, hall, item, vote.kind, text.msgid, facts_of(text), now)
+    journal.apply_transition(motion, rules.MOTION, "put", by=chair, at=now, session=hall.session.code)
+    return motion
+
+
+def _take_vote(
+    chair: Actor,
+    session: CouncilSession,
+    motion: Motion,
+    vote: PaperVote,
+    proceedings: Proceedings,
+    now: datetime,
+) -> None:
+    """Call the vote among those in the room, cast their votes and declare the result."""
+    hall = _update_presence(chair, session, vote, proceedings, now)
+    item = hall.item_of(motion)
+    recused, whole, count = hall.aside(item, motion), hall.count(), hall.count(item, motion)
+    for person_id in (*vote.no, *vote.abstain):
+        require(person_id not in recused, paper_rules.MUST_BE_RECUSED, name=hall.names[person_id])
+    require(whole.met, paper_rules.NO_QUORUM_FOR_VOTE, **whole._asdict())
+    require(count.met or count.base < rules.SMALLEST_BASE, paper_rules.NO_QUORUM_FOR_VOTE, **count._asdict())
+    choices = {member.person_id: vote.get_choice(member.person_id) for member in hall.voters(motion)}
+    vote_actions.take_recorded_vote(chair, session, motion, choices, now)
+
+
+def _update_presence(
+    chair: Actor, session: CouncilSession, vote: PaperVote, proceedings: Proceedings, now: datetime
+) -> SessionState:
+    """Check members out and back in, so that exactly those in the room for this vote are present."""
+    hall = load_session_state(session)
+    here = hall.here
+    if here.keys() == proceedings.attendance.keys() - set(vote.away):
+        return hall
+    for person_id, channel in proceedings.attendance.items():
+        if person_id in vote.away and person_id in here:
+            actions.leave(chair, session, person_id, now)
+        elif person_id not in vote.away and person_id not in here:
+            actions.record_presence(chair, hall, person_id, channel, now)
+    db.session.flush()
+    return load_session_state(session)

@@ -1,0 +1,155 @@
+"""Pure rules for the record of a session held on paper: its content, and the checks that need no database."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import asdict, dataclass
+from datetime import datetime, timedelta, tzinfo
+
+from micro_projects.kernel.refusal import N_, Refusal, require
+
+RECORDABLE = ("convened", "checking_in")
+"""The states of a session that was never opened in the application."""
+TIME_TO_RECORD = timedelta(days=10)
+"""How long a session waits for its record, and a record for confirmation. It outlasts the longest public holiday."""
+LONGEST_SESSION = timedelta(hours=24)
+
+NOT_RECORDABLE = Refusal(
+    "paper_not_recordable",
+    N_("这次会议已经在系统里开过或者结束了，不能再补录。"),
+    N_("请返回会议页面，查看最新进展。"),
+)
+WRONG_START = Refusal(
+    "paper_wrong_start",
+    N_("开始时间要在通知的那一天，并且不早于通知的%(starts)s。"),
+    N_("请核对时间。改在别的日子开的会，要重新通知。"),
+    422,
+)
+WRONG_END = Refusal(
+    "paper_wrong_end",
+    N_("结束时间要在开始以后的24小时内，并且不晚于现在。"),
+    N_("请在散会以后，照纸面记录填写。"),
+    422,
+)
+NOBODY_ELSE = Refusal(
+    "paper_nobody_else", N_("没有勾选可以核对这份记录的到会成员。"), N_("请照签到表勾选到会的成员。"), 422
+)
+CHECKED_IN = Refusal(
+    "paper_checked_in",
+    N_("%(name)s已经在系统里签到，却没有勾选为到会。"),
+    N_("请照签到表勾选到会的成员。"),
+    422,
+)
+NOT_PRESENT = Refusal(
+    "paper_not_present", N_("%(name)s不在到会名单里。"), N_("请核对到会名单和这一项的勾选。"), 422
+)
+MARKED_TWICE = Refusal(
+    "paper_marked_twice",
+    N_("%(name)s勾选了不止一次。"),
+    N_("反对、弃权、回避、不在场，每人只能选一种。"),
+    422,
+)
+MUST_BE_RECUSED = Refusal(
+    "paper_must_be_recused", N_("%(name)s须回避，所投的票不能计入。"), N_("请去掉这位成员的勾选。"), 422
+)
+NO_QUORUM_FOR_VOTE = Refusal(
+    "paper_no_quorum_for_vote",
+    N_("表决时人数不够：应到%(base)d人，法定人数%(needed)d人，在场%(present)d人。"),
+    N_("请核对勾选；确实不够的，请选“没有表决”，留待下次会议。"),
+    422,
+)
+CHALLENGE_FIRST = Refusal(
+    "paper_challenge_first",
+    N_("有一份回避申请要先表决。"),
+    N_("请填写它的表决情况；成员自己回避了的，请勾选回避；都不是的，这一项请选“没有表决”。"),
+    422,
+)
+VOTED_TOO_EARLY = Refusal(
+    "paper_voted_too_early",
+    N_("开会的时候，这件提案还没有到可以表决的阶段。"),
+    N_("请选“没有表决”，留待下次会议。"),
+)
+NO_RECORD = Refusal(
+    "paper_no_record", N_("这次会议没有等待确认的纸面记录。"), N_("请返回会议页面，查看最新进展。")
+)
+NOT_SECOND_ATTENDEE = Refusal(
+    "paper_not_second_attendee",
+    N_("纸面记录要由录入人以外的到会成员核对。"),
+    N_("请另一位到会的成员办理。"),
+    403,
+)
+ENTER_AGAIN = Refusal(
+    "paper_enter_again",
+    N_("录入以后，成员、召集人或回避的情况有了变化，这份记录不能照原样确认。"),
+    N_("请退回，由召集人重新提交。"),
+)
+WAS_HELD = Refusal(
+    "paper_was_held", N_("这次会议已经有签到或纸面记录，不能登记为没有召开。"), N_("请补录或更正纸面记录。")
+)
+
+
+@dataclass(frozen=True, slots=True)
+class PaperVote:
+    """One vote on the agenda item numbered `item`. Attendees whose person id is in none of the lists voted yes."""
+
+    item: int
+    kind: str = "main"
+    """The kind of motion: ``main``, ``defer``, ``refer`` or ``recuse``."""
+    no: Sequence[int] = ()
+    abstain: Sequence[int] = ()
+    recused: Sequence[int] = ()
+    away: Sequence[int] = ()
+    """Attendees who were out of the room, having come late or left early."""
+    recusal_reason: str = ""
+    text: str = ""
+    """The motion's text, on a free topic."""
+    target_id: int | None = None
+    """The challenged member, in a vote on a recusal."""
+
+    def get_choice(self, person_id: int) -> str:
+        """Return how a member who took part in this vote voted."""
+        if person_id in self.no:
+            return "no"
+        return "abstain" if person_id in self.abstain else "yes"
+
+
+@dataclass(frozen=True, slots=True)
+class Proceedings:
+    """Who attended, as {person id: channel}, and how they voted. Items without a vote wait for the next session."""
+
+    attendance: Mapping[int, str]
+    votes: Sequence[PaperVote]
+
+    def to_json(self) -> str:
+        """Serialise for storage."""
+        return json.dumps(asdict(self), ensure_ascii=False)
+
+    @classmethod
+    def from_json(cls, stored: str) -> Proceedings:
+        """Read what `to_json` wrote."""
+        data = json.loads(stored)
+        attendance = {int(person_id): channel for person_id, channel in data["attendance"].items()}
+        return cls(attendance, [PaperVote(**vote) for vote in data["votes"]])
+
+    def find_vote(self, item: int, target_id: int | None = None) -> PaperVote | None:
+        """Return the vote on an item or, with `target_id`, on recusing that member from it."""
+        return next((v for v in self.votes if (v.item, v.target_id) == (item, target_id)), None)
+
+
+def check_times(
+    announced: datetime, started_at: datetime, ended_at: datetime, now: datetime, zone: tzinfo
+) -> None:
+    """Raise `Refused` unless the session was held when its notice said, and is over."""
+    same_day = started_at.astimezone(zone).date() == announced.astimezone(zone).date()
+    in_time = started_at >= announced.replace(second=0, microsecond=0)
+    require(same_day and in_time, WRONG_START, starts=announced)
+    require(started_at < ended_at <= min(now, started_at + LONGEST_SESSION), WRONG_END)
+
+
+def check_vote(vote: PaperVote, attendees: Collection[int], names: Mapping[int, str]) -> None:
+    """Raise `Refused` if a vote names someone who did not attend, or names a member twice."""
+    for person_id, times in Counter([*vote.no, *vote.abstain, *vote.recused, *vote.away]).items():
+        require(person_id in attendees, NOT_PRESENT, name=names.get(person_id, ""))
+        require(times == 1, MARKED_TWICE, name=names[person_id])
