@@ -4,16 +4,21 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import datetime, timedelta
+from io import BytesIO
 
 import pytest
 
 from makers.council import Council
+from makers.pictures import picture
 from makers.proposals import Story
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.preparing import prepare
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.council.sessions import actions as session_actions
+from micro_projects.deliberation.council.paper.actions import enter_record
+from micro_projects.deliberation.council.paper.rules import Proceedings
 from micro_projects.deliberation.discussion.questions import actions as question_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -104,19 +109,20 @@ def test_appeals_close_with_a_notice_that_the_same_tick_made_longer(story):
     assert closed.due_at == notice.ends_at > at_first
 
 
-def test_a_session_that_was_just_opened_is_not_adjourned_as_forgotten(inside, clock, founded):
+def test_a_session_whose_record_was_just_entered_is_not_adjourned_as_forgotten(inside, clock, founded):
     council = Council(inside, clock, founded)
-    council.convene("三号楼的路灯")
-    council.begin()
-    council.come(*range(1, 17))
-    clock.forward(timedelta(days=1))
+    start = council.convene("三号楼的路灯").starts_at
+    clock.move_to(start + timedelta(days=10))
 
-    def open_():
+    def enter():
+        by, session, scan = council.moderator, council.session, prepare(BytesIO(picture()))
+        proceedings = Proceedings(dict.fromkeys(council.hall.names, "in_person"), [])
         with begin_write() as now:
-            session_actions.open_session(council.moderator, council.session, now)
+            file = attach_file(by, scan, session.ref, session.place_id, session.path, "记录", now)
+            enter_record(by, session, start, start + timedelta(hours=1), proceedings, file.id, now)
 
-    overtaken(inside, "session.forgotten", open_)
-    assert council.session.state == "open"
+    overtaken(inside, "session.forgotten", enter)
+    assert council.session.state == "convened"
 
 
 def leave_the_roll(founded, login: str, at: datetime) -> int:

@@ -23,6 +23,7 @@ BUTTON = "one fixed sentence, which the button says"
 LIVE = ("deliberation.council.live.views", "deliberation.council.motions.vote_views")
 """In a running session: what is published was said aloud in the room, and the next word waits for the press."""
 UNSHOWN = {
+    "deliberation.council.paper.views.enter_record": "a dry run: the second attendee previews and publishes",
     "execution.procurement.views.open_quotations": SEALED,
     "disclosure.notices.lot_views.enter_number": SEALED,
     "deliberation.council.minutes.views.enter_number": SEALED,
