@@ -1,0 +1,109 @@
+"""The approval table (P14)."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+from wtforms import SelectField, StringField
+
+from micro_projects.bulk.proposal_table import ProposalTable
+from micro_projects.bulk.table import Column, RowForm, build_choices
+from micro_projects.deliberation.discussion.opinions.queries import in_force
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.proposal.forms import DecisionForm
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.screening.decision_actions import MOST_TEXT, Ruling, decide
+from micro_projects.proposals.told_queries import d3_let_go
+from micro_projects.web.forms import (
+    Form,
+    at_most,
+    between,
+    reject_personal_numbers,
+)
+
+
+class SharedApprovalForm(Form):
+    """The meeting that decided on all the proposals."""
+
+    meeting_number = DecisionForm.meeting_number
+    meeting_on = DecisionForm.meeting_on
+    document = DecisionForm.document
+    reason = StringField(
+        _l("说明"),
+        [at_most(MOST_TEXT), reject_personal_numbers],
+        description=_l("会公开。不予审定的，请在那一行另写理由。"),
+    )
+
+
+class ApprovalRow(RowForm):
+    """The decision on one proposal."""
+
+    approved = SelectField(
+        _l("决定"), choices=build_choices({"yes": N_("审定立项"), "no": N_("不予审定")}), default="yes"
+    )
+    ground = DecisionForm.ground
+    validate_ground = DecisionForm.validate_ground
+    reason = StringField(_l("理由"), [at_most(MOST_TEXT), reject_personal_numbers])
+
+
+class ApprovalTable(ProposalTable):
+    """Approves or refuses the selected proposals."""
+
+    title = N_("批量审定")
+    introduction = N_("同一次会议审定的提案，文号和日期只填一次。")
+    permission = "proposal.decide"
+    record_endpoint = "proposals.decision"
+    columns = (Column(N_("审定"), ("approved",), ("ground", "reason"), N_("依据和理由")),)
+
+    def build_sections(self) -> Mapping[str, Form]:
+        """Create the form for the meeting."""
+        self.shared = SharedApprovalForm()
+        return {_("共同的内容"): self.shared}
+
+    def load_details(self, proposals: Sequence[Proposal]) -> None:
+        """Load the assessed prices, and which proposals have cleared the notice of the result."""
+        ids = [proposal.id for proposal in proposals]
+        self.prices = {proposal_id: given.price for proposal_id, given in in_force(ids).items()}
+        cleared = select(Proposal.id).where(Proposal.id.in_(ids), d3_let_go().is_not(None))
+        self.cleared = set(db.session.scalars(cleared))
+
+    def is_waiting(self, record: Proposal) -> bool:
+        """Return whether the proposal awaits approval."""
+        return record.state == "selected"
+
+    def get_warning(self, proposal: Proposal) -> str:
+        """Point out a notice that still holds the proposal."""
+        return "" if proposal.id in self.cleared else str(_("决议公示还没有结束，或者有异议没有办完。"))
+
+    def get_amount(self, proposal: Proposal) -> Money:
+        """Return the assessed price, which approval commits."""
+        return self.prices.get(proposal.id) or proposal.estimate
+
+    def build_form(self, proposal: Proposal) -> RowForm:
+        """Create a row's form."""
+        return ApprovalRow(prefix=proposal.code)
+
+    def validate(self) -> None:
+        """Also require that the meeting took place after every ticked proposal was selected."""
+        if since := [row.record.state_since for row in self.selected if self.is_waiting(row.record)]:
+            between(self.shared.meeting_on, max(since), self.now)
+        super().validate()
+
+    def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
+        """Record the decision. The shared explanation never explains a refusal."""
+        approved = form.approved.data == "yes"
+        ruling = Ruling(
+            approved,
+            self.shared.meeting_number.data,
+            self.shared.meeting_on.data,
+            form.reason.data or (approved and self.shared.reason.data) or "",
+            ground=form.ground.data or None,
+            file_id=self.attach(self.shared.document, N_("会议决定"), now, public=False),
+        )
+        decide(self.by, record, ruling, now)

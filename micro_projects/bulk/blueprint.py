@@ -1,0 +1,5 @@
+"""The package's blueprint."""
+
+from flask import Blueprint
+
+bp = Blueprint("bulk", __name__)

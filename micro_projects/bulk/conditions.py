@@ -1,0 +1,183 @@
+"""The table of ballot conditions: risk assessment, site consent and maintenance (P10)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from datetime import datetime
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from wtforms import BooleanField, DateField, FormField, SelectField, StringField
+from wtforms.validators import Optional
+
+from micro_projects.bulk.proposal_table import ProposalTable
+from micro_projects.bulk.table import EMPTY_ROW, Column, RowForm, build_choices
+from micro_projects.community.files.forms import UploadField
+from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.proposals.conditions import actions, queries, rules
+from micro_projects.proposals.conditions.forms import RiskForm
+from micro_projects.proposals.conditions.risk_actions import assess_risk
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.forms import (
+    Form,
+    MoneyField,
+    at_most,
+    reject_personal_numbers,
+)
+
+ANSWERS = build_choices({"signed": N_("有签字的文件"), "none": N_("不适用")}, N_("暂不登记"))
+ROW_FIELDS = {
+    "risk": ("risk",),
+    "consent": ("consent", "consent_note", "site", "consent_document"),
+    "maintainer": ("maintainer", "maintainer_note", "yearly_cost", "maintainer_document"),
+}
+"""The row fields that belong to each condition."""
+ISSUER_NEEDED = Refusal(
+    "bulk_issuer_needed",
+    N_("没有写明文件由哪个单位出具。"),
+    N_("请在表格上方填写单位类别和名称，或者在这一行另填。"),
+    422,
+)
+
+
+class DocumentForm(Form):
+    """A signed consent or commitment."""
+
+    class Meta(Form.Meta):
+        """The page's form carries the CSRF token."""
+
+        csrf = False
+
+    party = SelectField(
+        _l("单位类别"),
+        [Optional()],
+        choices=build_choices({k: v for k, v in rules.PARTIES.items() if k != "none"}, N_("请选择")),
+    )
+    who = StringField(_l("单位名称"), [at_most(80), reject_personal_numbers])
+    signed_by = StringField(_l("签字人"), [at_most(80)])
+    signed_on = DateField(_l("签署日期"), [Optional()])
+    document = UploadField(_l("盖章或签字的文件"), [Optional()], description="")
+
+
+class CommitmentForm(DocumentForm):
+    """A signed maintenance commitment."""
+
+    starts_on = DateField(_l("从哪天起管养"), [Optional()])
+
+
+class ConditionRow(RowForm):
+    """One proposal's conditions. Whatever its own document forms leave empty comes from the shared ones."""
+
+    risk = BooleanField(_l("采用上面的评估"))
+    consent = SelectField(_l("场地同意"), [Optional()], choices=ANSWERS)
+    consent_note = StringField(_l("不适用的理由，或对方的条件"), [at_most(1000), reject_personal_numbers])
+    site = StringField(_l("哪一处场地"), [at_most(120), reject_personal_numbers])
+    consent_document = FormField(DocumentForm, _l("与上面不同的，在这里另填"))
+    maintainer = SelectField(_l("管养承诺"), [Optional()], choices=ANSWERS)
+    maintainer_note = StringField(_l("不适用的理由，或对方的条件"), [at_most(1000), reject_personal_numbers])
+    yearly_cost = MoneyField(_l("每年维护费用"), [Optional()])
+    maintainer_document = FormField(CommitmentForm, _l("与上面不同的，在这里另填"))
+
+
+class ConditionTable(ProposalTable):
+    """Records the conditions that each proposal still lacks."""
+
+    title = N_("批量登记表决条件")
+    introduction = N_(
+        "风险相同的提案共用一份评估，同一单位出具的文件只传一次。签字人和文件不公开，其余都公开。"
+    )
+    permission = "proposal.condition"
+    record_endpoint = "proposals.conditions"
+    columns = (
+        Column(N_("风险评估"), ("risk",)),
+        Column(
+            N_("场地权利人书面同意"),
+            ("consent", "consent_note"),
+            ("site", "consent_document"),
+            N_("场地和文件"),
+        ),
+        Column(
+            N_("管养单位承诺"),
+            ("maintainer", "maintainer_note"),
+            ("yearly_cost", "maintainer_document"),
+            N_("费用和文件"),
+        ),
+    )
+
+    def build_sections(self) -> Mapping[str, Form]:
+        """Create one shared form per condition."""
+        self.risk = RiskForm(prefix="risk", meta={"csrf": False})
+        self.documents = {
+            "consent": DocumentForm(prefix="consent"),
+            "maintainer": CommitmentForm(prefix="maintainer"),
+        }
+        forms: dict[str, Form] = {"risk": self.risk, **self.documents}
+        return {_(rules.CONDITIONS[kind]): form for kind, form in forms.items()}
+
+    def list_needed_sections(self) -> Iterable[Form]:
+        """Require the risk assessment only if a ticked row adopts it."""
+        yield from self.documents.values()
+        if any(row.form.data.get("risk") for row in self.selected):
+            yield self.risk
+
+    def load_details(self, proposals: Sequence[Proposal]) -> None:
+        """Load the unmet conditions. A high risk that awaits its hearing is confirmed on the proposal's own page."""
+        self.missing = {
+            proposal_id: {line.kind for line in lines if not line.met and line.state != "hearing"}
+            & set(ROW_FIELDS)
+            for proposal_id, lines in queries.load_conditions(proposals).items()
+        }
+
+    def is_waiting(self, record: Proposal) -> bool:
+        """Return whether a condition is missing and can be recorded now."""
+        return record.state in rules.OPEN and bool(self.missing[record.id])
+
+    def get_version(self, record: Proposal) -> str:
+        """Also notice a condition that a colleague has recorded meanwhile."""
+        return " ".join([str(record.version), *sorted(self.missing[record.id])])
+
+    def build_form(self, proposal: Proposal) -> RowForm:
+        """Ask only for the missing conditions, suggesting "not applicable" where that is usual."""
+        form = ConditionRow(prefix=proposal.code)
+        form.suggest(risk=True)
+        for kind in rules.WRITTEN:
+            if not rules.may_not_apply(kind, proposal.kind, self.cycle.pack.by_kind):
+                form[kind].choices = [choice for choice in ANSWERS if choice.value != "none"]
+            elif reason := rules.USUAL_REASONS.get((kind, proposal.kind)):
+                form.suggest(**{kind: "none", f"{kind}_note": reason})
+        for kind in ROW_FIELDS.keys() - self.missing[proposal.id]:
+            form.drop(*ROW_FIELDS[kind])
+        return form
+
+    def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
+        """Record each condition that was answered."""
+        data = form.data
+        require(any(data.get(kind) for kind in ROW_FIELDS), EMPTY_ROW)
+        if data.get("risk"):
+            assess_risk(self.by, record, self.risk.who.data, self.risk.aspects(), now)
+        for kind in rules.WRITTEN:
+            if data.get(kind) == "none":
+                actions.record_not_applicable(self.by, record, kind, data[f"{kind}_note"] or "", now)
+            elif data.get(kind) == "signed":
+                actions.record_promise(self.by, record, self._build_promise(kind, form, now), now)
+
+    def _build_promise(self, kind: str, form: RowForm, now: datetime) -> actions.Promise:
+        """Combine a row's fields with the shared ones, and attach the signed document."""
+        own, shared = form[f"{kind}_document"].form, self.documents[kind]
+        # Another organisation never inherits the shared signature or document.
+        inherits = own.who.data in (None, "", shared.who.data)
+        fields = {f.short_name: shared[f.short_name] if inherits and not f.data else f for f in own}
+        require(fields["party"].data and fields["who"].data, ISSUER_NEEDED)
+        note = form[f"{kind}_note"].data or ""
+        return actions.Promise(
+            kind,
+            fields["party"].data,
+            fields["who"].data,
+            conditions="" if note in rules.USUAL_REASONS.values() else note,
+            site=form.data.get("site") or "",
+            yearly_cost=form.data.get("yearly_cost"),
+            starts_on=fields["starts_on"].data if "starts_on" in fields else None,
+            signed_by=fields["signed_by"].data or "",
+            signed_on=fields["signed_on"].data,
+            file_id=self.attach(fields["document"], rules.CONDITIONS[kind], now, public=False),
+        )

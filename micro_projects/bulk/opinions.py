@@ -1,0 +1,131 @@
+"""The table of professional opinions: legality, feasibility and price (P7)."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from wtforms import SelectField, StringField
+from wtforms.validators import Optional
+
+from micro_projects.bulk.proposal_table import ProposalTable
+from micro_projects.bulk.table import EMPTY_ROW, Column, RowForm, build_choices
+from micro_projects.deliberation.discussion.opinions import queries, rules
+from micro_projects.deliberation.discussion.opinions.actions import Given, give_opinion
+from micro_projects.deliberation.discussion.opinions.forms import GivenForm, ItemsField
+from micro_projects.deliberation.discussion.rules import LONGEST_ANSWER, may_speak
+from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.web.forms import (
+    Form,
+    at_most,
+    reject_personal_numbers,
+)
+
+
+class SharedOpinionForm(GivenForm):
+    """Who gives the opinions, with the explanation for the favourable ones."""
+
+    explanation = StringField(
+        _l("说明"),
+        [at_most(LONGEST_ANSWER), reject_personal_numbers],
+        description=_l("会公开。不合法、不可行的，请在那一行另写说明。"),
+    )
+
+
+class OpinionRow(RowForm):
+    """The opinions on one proposal."""
+
+    legality = SelectField(
+        _l("是否合法"),
+        [Optional()],
+        choices=build_choices({"yes": N_("合法"), "no": N_("不合法")}, N_("暂不登记")),
+    )
+    feasibility = SelectField(
+        _l("是否可行"),
+        [Optional()],
+        choices=build_choices({"yes": N_("可行"), "no": N_("不可行")}, N_("暂不登记")),
+    )
+    items = ItemsField(_l("分项：名称，单位，数量，单价"), [at_most(20_000)], description="")
+    explanation = StringField(_l("说明"), [at_most(LONGEST_ANSWER), reject_personal_numbers])
+
+
+class OpinionTable(ProposalTable):
+    """Records the opinions that the current text of each proposal lacks."""
+
+    title = N_("批量给出专业意见")
+    introduction = N_("只列还缺的意见。价格每行写一项，可以从表格里粘贴；不填的以后再登记。")
+    permission = "deliberation.opinion"
+    record_endpoint = "deliberation.opinions"
+    columns = (
+        Column(N_("合法性意见"), ("legality",), ("explanation",)),
+        Column(N_("可行性意见"), ("feasibility",)),
+        Column(N_("价格意见"), ("items",)),
+    )
+
+    def build_sections(self) -> Mapping[str, Form]:
+        """Create the shared form. A legal counsel gives opinions only in their own name."""
+        self.shared = SharedOpinionForm()
+        self.is_officer = rules.gives_all(self.by, self.cycle.path)
+        if not self.is_officer:
+            del self.shared["capacity"], self.shared["given_by"]
+        return {_("共同的内容"): self.shared}
+
+    def load_details(self, proposals: Sequence[Proposal]) -> None:
+        """Load the opinions already given."""
+        self.given = queries.in_force([proposal.id for proposal in proposals])
+
+    def list_missing(self, proposal: Proposal) -> set[str]:
+        """Return the kinds of opinion that the proposal lacks and the user may give now."""
+        given = self.given.get(proposal.id) or queries.InForce(proposal.version)
+        if may_speak(proposal.state) and self.is_officer and given.assessed is None:
+            return rules.KINDS.keys() - given.of.keys()
+        return (
+            {"legality"} - given.of.keys()
+            if may_speak(proposal.state) or proposal.state == "advanced"
+            else set()
+        )
+
+    def is_waiting(self, record: Proposal) -> bool:
+        """Return whether an opinion is missing."""
+        return bool(self.list_missing(record))
+
+    def get_version(self, record: Proposal) -> str:
+        """Also notice an opinion that a colleague has given meanwhile."""
+        return " ".join([str(record.version), *sorted(self.list_missing(record))])
+
+    def build_form(self, proposal: Proposal) -> RowForm:
+        """Ask only for the missing opinions."""
+        form = OpinionRow(prefix=proposal.code)
+        form.suggest(legality="yes", feasibility="yes")
+        form.drop(
+            *(
+                "items" if kind == "price" else kind
+                for kind in rules.KINDS.keys() - self.list_missing(proposal)
+            )
+        )
+        return form
+
+    def save_row(self, record: Proposal, form: RowForm, now: datetime) -> None:
+        """Give each opinion that was filled in. The shared explanation never explains a negative one."""
+        data, shared = form.data, self.shared.data
+        verdicts = {kind: data[kind] == "yes" for kind in ("legality", "feasibility") if data.get(kind)}
+        if "items" in form and form["items"].items:
+            verdicts["price"] = True
+        require(verdicts, EMPTY_ROW)
+        file_id = self.attach(self.shared.document, N_("专业意见"), now, public=True)
+        for kind, favourable in verdicts.items():
+            # Beside a negative opinion, the row's explanation is about that one only.
+            own = data["explanation"] if not favourable or all(verdicts.values()) else ""
+            given = Given(
+                kind,
+                favourable,
+                own or (favourable and shared["explanation"]) or "",
+                shared.get("capacity", "counsel"),
+                shared.get("given_by") or "",
+                form["items"].items if kind == "price" else (),
+                [file_id] if file_id else [],
+            )
+            give_opinion(self.by, record, given, now)

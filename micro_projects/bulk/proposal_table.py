@@ -1,0 +1,69 @@
+"""The base of the tables whose rows are proposals."""
+
+from __future__ import annotations
+
+from abc import abstractmethod
+from collections.abc import Mapping, Sequence
+
+from flask import url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from micro_projects.bulk.table import BulkTable, Row, RowForm
+from micro_projects.cycles.pack import KINDS
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.proposal import queries
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.page_queries import apart_from
+from micro_projects.proposals.proposal.rules import OWN_INTEREST
+
+
+class ProposalTable(BulkTable[Proposal]):
+    """A table of a batch's proposals. Those in which the user has an interest are not ticked."""
+
+    record_heading = N_("提案")
+
+    def load_records(self) -> Mapping[str, Proposal]:
+        """Return the batch's submitted proposals."""
+        proposals = queries.of_cycle(self.cycle.id)
+        impartial = select(Proposal.id).where(
+            Proposal.id.in_(p.id for p in proposals), apart_from(self.by.id)
+        )
+        self.impartial = set(db.session.scalars(impartial))
+        self.load_details(proposals)
+        return {proposal.code: proposal for proposal in proposals}
+
+    @abstractmethod
+    def load_details(self, proposals: Sequence[Proposal]) -> None:
+        """Load whatever else the rows need, for all proposals at once."""
+
+    @abstractmethod
+    def build_form(self, proposal: Proposal) -> RowForm:
+        """Create a row's form, without the fields that do not apply to the proposal."""
+
+    def get_warning(self, proposal: Proposal) -> str:
+        """Return why a proposal should not be ticked at first, or an empty string."""
+        return ""
+
+    def get_amount(self, proposal: Proposal) -> Money:
+        """Return the amount to show for a proposal."""
+        return proposal.estimate
+
+    def get_version(self, record: Proposal) -> str:
+        """Return the version of the proposal's text."""
+        return str(record.version)
+
+    def build_row(self, record: Proposal) -> Row[Proposal]:
+        """Create a proposal's row."""
+        facts = (record.kind and _(KINDS[record.kind]), self.get_amount(record))
+        return Row(
+            record,
+            record.code,
+            record.title,
+            url_for(self.record_endpoint, code=record.code),
+            " · ".join(str(fact) for fact in facts if fact),
+            self.build_form(record),
+            self.get_warning(record) if record.id in self.impartial else _(OWN_INTEREST.why),
+        )

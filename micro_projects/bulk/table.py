@@ -1,0 +1,205 @@
+"""What every bulk table shares: selecting rows, validating them and saving all or none."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, ClassVar, Generic, TypeVar
+
+from flask import request
+from flask_babel import lazy_gettext as _l
+from wtforms import HiddenField
+from wtforms.fields import SelectChoice
+
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.forms import UploadField
+from micro_projects.cycles.models import Cycle
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.web.errors import format_refusal
+from micro_projects.web.forms import Form, mistakes
+from micro_projects.web.optimistic_lock import CHANGED
+
+Record = TypeVar("Record")
+
+MAX_ROWS = 40
+"""Rows per page. It bounds the time under the write lock, and keeps a form below Flask's limit of 1,000 parts."""
+
+NO_ROWS = Refusal("bulk_no_rows", N_("没有勾选要办理的行。"), N_("请至少勾选一行。"), 422)
+UNKNOWN_ROW = Refusal(
+    "bulk_unknown_row", N_("%(code)s不在这张表里，什么也没有保存。"), N_("请核对下面的表，再提交一次。"), 422
+)
+EMPTY_ROW = Refusal("bulk_empty_row", N_("这一行没有要登记的内容。"), N_("请填写，或者去掉勾选。"), 422)
+NOT_SAVED = Refusal(
+    "bulk_not_saved",
+    N_("整张表都还没有保存，填写的内容都在。"),
+    N_("请改正下面列出的问题，或者去掉那一行的勾选，再提交。"),
+    422,
+)
+
+
+class RowForm(Form):
+    """The fields of one row, prefixed with its record's code."""
+
+    class Meta(Form.Meta):
+        """The page's form carries the CSRF token."""
+
+        csrf = False
+
+    version = HiddenField()
+
+    def drop(self, *names: str) -> None:
+        """Remove fields that do not apply to this row's record."""
+        for name in names:
+            del self[name]
+
+    def suggest(self, **values: object) -> None:
+        """Prefill fields on a fresh page. Unlike a default, a suggestion counts only if it is sent back."""
+        if not self.is_submitted():
+            for name, value in values.items():
+                self[name].data = value
+
+
+@dataclass
+class Row(Generic[Record]):
+    """A record with its form."""
+
+    record: Record
+    code: str
+    title: str
+    url: str
+    summary: str
+    form: RowForm
+    warning: str = ""
+    """Why the row needs a closer look. Such a row is not ticked at first."""
+    selected: bool = False
+    refusal: str = ""
+
+
+@dataclass(frozen=True)
+class Column:
+    """A heading with the names of the row fields under it. `folded` ones are rarely needed."""
+
+    heading: str
+    fields: Sequence[str]
+    folded: Sequence[str] = ()
+    fold_label: str = N_("另写说明")
+
+
+class BulkTable(ABC, Generic[Record]):
+    """One request's table. Subclasses say which records it lists, with which fields, and which action a row calls."""
+
+    title: ClassVar[str]
+    introduction: ClassVar[str]
+    permission: ClassVar[str]
+    record_endpoint: ClassVar[str]
+    """The page that does the same for a single record."""
+    record_heading: ClassVar[str]
+    columns: ClassVar[Sequence[Column]] = ()
+
+    def __init__(self, by: Actor, cycle: Cycle, now: datetime, page: int = 1) -> None:
+        """Build the forms: for a page of the waiting records, or for the rows that were submitted."""
+        self.by, self.cycle, self.now = by, cycle, now
+        self.ticked = request.form.getlist("rows")
+        self._file_ids: dict[str, int] = {}
+        self.sections = self.build_sections()
+        records = self.load_records()
+        submitted = request.method == "POST"
+        if submitted:
+            # A record that someone else has dealt with meanwhile keeps its row, so that it can be named.
+            codes = [code for code in records if code in self.ticked or f"{code}-version" in request.form]
+        else:
+            codes = [code for code in records if self.is_waiting(records[code])][(page - 1) * MAX_ROWS :]
+        self.remaining = len(codes[MAX_ROWS:])
+        self.rows = [self.build_row(records[code]) for code in codes[:MAX_ROWS]]
+        for row in self.rows:
+            row.selected = row.code in self.ticked if submitted else not row.warning
+            row.form.version.data = row.form.version.data or self.get_version(row.record)
+
+    @abstractmethod
+    def build_sections(self) -> Mapping[str, Form]:
+        """Create the forms of the shared fields, by heading."""
+
+    @abstractmethod
+    def load_records(self) -> Mapping[str, Record]:
+        """Return the batch's records by code, in a fixed number of queries."""
+
+    @abstractmethod
+    def is_waiting(self, record: Record) -> bool:
+        """Return whether a record still needs this step."""
+
+    @abstractmethod
+    def get_version(self, record: Record) -> str:
+        """Return what must not change between showing a row and saving it."""
+
+    @abstractmethod
+    def build_row(self, record: Record) -> Row[Record]:
+        """Create a record's row."""
+
+    @abstractmethod
+    def save_row(self, record: Record, form: RowForm, now: datetime) -> None:
+        """Call the record's action, which checks permissions and rules and writes the audit entry."""
+
+    @property
+    def selected(self) -> list[Row[Record]]:
+        """The ticked rows."""
+        return [row for row in self.rows if row.selected]
+
+    def list_needed_sections(self) -> Iterable[Form]:
+        """Return the shared forms that the ticked rows use."""
+        return self.sections.values()
+
+    def validate(self) -> None:
+        """Validate the shared fields and ticked rows, storing their uploads. Call it before taking the write lock."""
+        forms = [*self.list_needed_sections(), *(row.form for row in self.selected)]
+        invalid = [form for form in forms if not form.validate()]
+        require(self.ticked, NO_ROWS)
+        listed = {row.code for row in self.rows}
+        for code in self.ticked:
+            require(code in listed, UNKNOWN_ROW, code=code[:40])
+        require(not invalid, NOT_SAVED)
+
+    def save(self, now: datetime) -> None:
+        """Save the ticked rows. If any is refused, try the rest to name them all, then raise to roll back."""
+        for row in self.selected:
+            shown, current = row.form.version.data, self.get_version(row.record)
+            row.form.version.data = current  # once told of a change, the user can submit again
+            try:
+                require(shown == current, CHANGED)
+                self.save_row(row.record, row.form, now)
+            except Refused as refused:
+                row.refusal = format_refusal(refused)
+        require(not any(row.refusal for row in self.rows), NOT_SAVED)
+
+    def attach(self, field: UploadField, title: str, now: datetime, *, public: bool) -> int | None:
+        """File an upload under the batch, once however many rows use it; return its id, or None without one."""
+        if field.prepared is not None and field.name not in self._file_ids:
+            where = self.cycle.ref, self.cycle.place_id, self.cycle.path
+            file = attach_file(self.by, field.prepared, *where, title, now, public=public)
+            self._file_ids[field.name] = file.id
+        return self._file_ids.get(field.name)
+
+    def list_columns(self) -> list[Column]:
+        """Return the columns in which some row has a field."""
+        used = {field.short_name for row in self.rows for field in row.form}
+        return [column for column in self.columns if used & {*column.fields, *column.folded}]
+
+    def list_errors(self) -> list[tuple[str, list[object]]]:
+        """Return each error as (the id of its element, the parts of its message)."""
+        errors: list[tuple[str, list[object]]] = []
+        for heading, form in self.sections.items():
+            errors += [(field.id, [heading, field.label.text, error]) for field, error in mistakes(form)]
+        for row in self.rows:
+            name = f"{row.code} {row.title}"
+            errors += [(field.id, [name, field.label.text, error]) for field, error in mistakes(row.form)]
+            if row.refusal:
+                errors.append((row.code, [name, row.refusal]))
+        return errors
+
+
+def build_choices(labels: Mapping[str, str], blank: str = "") -> list[Any]:
+    """Return the options of a select field from message ids, after an empty one labelled `blank`, if given."""
+    options = {"": blank, **labels} if blank else labels
+    return [SelectChoice(value, _l(label)) for value, label in options.items()]

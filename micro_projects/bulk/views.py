@@ -1,0 +1,67 @@
+"""The page of a bulk table."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+from flask import render_template, request, url_for
+from sqlalchemy import select
+
+from micro_projects.bulk.blueprint import bp
+from micro_projects.bulk.links import TABLES, list_batch_links
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.rules import NO_CYCLE
+from micro_projects.disclosure.notices import previewing
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import Refused, require_found
+from micro_projects.web.access import allow, permit
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.preview import BACK, Unseen, list_hidden_fields, publish
+
+
+@bp.route(f"/bulk/<code>/<any({', '.join(TABLES)}):step>", methods=["GET", "POST"])
+@allow("bulk.open")
+def edit_table(code: str, step: str) -> Any:
+    """Show one step's table for a batch, or save its ticked rows after one preview."""
+    query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
+    cycle = require_found(
+        db.session.scalar(query.where(SubjectRow.kind == "cycle", SubjectRow.code == code)), NO_CYCLE
+    )
+    permit(get_actor(), TABLES[step].permission, cycle.place_id, cycle.path)
+    page = max(1, request.args.get("page", 1, type=int))
+    table = TABLES[step](get_actor(), cycle, now(), page)
+
+    def render(refused: Refused | None) -> str:
+        """Render the table with its input and errors."""
+        extra = format_refusal_lines(refused)
+        return render_template("bulk/table.html", table=table, cycle=cycle, step=step, page=page, extra=extra)
+
+    try:
+        return handle_form(
+            None,
+            lambda at, _valid: table.save(at),
+            render,
+            url_for("bulk.edit_table", code=code, step=step, saved=len(table.selected)),
+            ahead=table.validate,
+            within=partial(publish, always=True),
+        )
+    except Unseen as unseen:
+        return render_template(
+            "bulk/preview.html",
+            table=table,
+            would=previewing.shown(unseen.would),
+            changed=unseen.changed,
+            fields=list_hidden_fields(unseen),
+            back_name=BACK,
+            action=url_for("bulk.edit_table", code=code, step=step),
+        )
+
+
+@bp.app_template_global()
+def list_bulk_links(cycle: Cycle) -> list[tuple[str, str]]:
+    """Return (label, URL) of each table that the current user may use in a batch."""
+    return list_batch_links(get_actor_or_none(), cycle)
