@@ -44,6 +44,7 @@ PACKAGES = {
     "evidence": "verification.evidence",
     "neighbourhood": "neighbourhood",
     "counter": "counter",
+    "bulk": "bulk",
     "founding": "founding",
     "front": "front",
 }

@@ -8,6 +8,7 @@ from typing import Any
 from flask import current_app
 from flask_babel import gettext as _
 
+from micro_projects.bulk.links import list_task_links
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places import queries as places
 from micro_projects.front import queries
@@ -41,6 +42,7 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
     lines = [_line(item, now) for item in known if not item.waits]
     return {
         "lines": lines,
+        "bulk_tables": list_task_links(who, known),
         "others": [_line(item, now) | {"late": False, "today": False} for item in known if item.waits],
         "most": MOST if len(known) >= MOST else 0,
         "late": sum(line["late"] for line in lines),

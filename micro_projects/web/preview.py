@@ -131,12 +131,12 @@ def digest_of(would: tuple[WouldPublish, ...]) -> str:
 
 
 @contextmanager
-def publish(read: Sequence[str] | None = None) -> Iterator[datetime]:
+def publish(read: Sequence[str] | None = None, *, always: bool = False) -> Iterator[datetime]:
     """Open a write transaction that commits only if the user has previewed its disclosures, or it has none.
 
     Otherwise it rolls back and raises `Unseen`. Raises `GoBack` if the user clicked Back on the preview. For forms
     filled in offline, `read` holds the summaries that the phone displayed, which are compared instead of the
-    digest.
+    digest. `always` asks for confirmation even if nothing is disclosed.
     """
     if BACK in request.form:
         raise GoBack(NOT_YET)
@@ -147,7 +147,9 @@ def publish(read: Sequence[str] | None = None) -> Iterator[datetime]:
             yield at
             _without_numbers(would)
             digest = digest_of(tuple(would))
-            if would and not (request.form.get(SEEN) == digest if read is None else _were_read(would, read)):
+            if (would or always) and not (
+                request.form.get(SEEN) == digest if read is None else _were_read(would, read)
+            ):
                 raise Unseen(tuple(would), digest, SEEN in request.form)
     finally:
         _collected.reset(token)
@@ -216,7 +218,7 @@ def init(app: Flask) -> None:
     @app.errorhandler(Unseen)
     def unseen(error: Unseen) -> Any:
         """Render the preview of what an action would publish, with a form to confirm it."""
-        page = web_hooks.render_disclosure_preview(error.would, error.changed, _fields(error))
+        page = web_hooks.render_disclosure_preview(error.would, error.changed, list_hidden_fields(error))
         return page, 200
 
     @app.errorhandler(GoBack)
@@ -225,7 +227,7 @@ def init(app: Flask) -> None:
         return redirect(same_site(request.form.get(FROM), "/"), 303)
 
 
-def _fields(error: Unseen) -> list[tuple[str, str]]:
+def list_hidden_fields(error: Unseen) -> list[tuple[str, str]]:
     """Return the preview page's hidden fields: the submitted data, upload tokens, originating URL and digest."""
     typed = [(k, v) for k, v in request.form.items(multi=True) if k not in _OURS and not k.endswith(KEPT)]
     came = request.form.get(FROM) or referring_path() or request.path

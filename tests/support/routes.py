@@ -26,6 +26,7 @@ _NEWEST = {
     "proposals.submitting": "SELECT s.code FROM subject s JOIN proposal p ON p.id = s.id WHERE p.state = 'draft' {last}",
 }
 _CODES = {
+    "bulk": "SELECT code FROM subject WHERE kind = 'cycle' AND code LIKE 'FT-LH-%' {last}",
     "council": "SELECT code FROM subject WHERE kind = 'session' {last}",
     "evaluations": "SELECT s.code FROM subject s JOIN evaluation e ON e.project_id = s.id {last}",
     "library": "SELECT s.code FROM subject s JOIN past_project p ON p.project_id = s.id {last}",
