@@ -2,4 +2,4 @@
 
 from micro_projects.web.access import ANYONE, role
 
-ACTS = {"founding.found": ANYONE, "founding.add": role("admin")}
+ACTS = {"founding.found": ANYONE, "founding.add": role("admin"), "founding.edit_settings": role("admin")}

@@ -28,6 +28,7 @@ from micro_projects.disclosure.log.disclosing import begin_log, many
 from micro_projects.extensions import db
 from micro_projects.founding import queries, rules
 from micro_projects.founding.plan import Human, Member, NewPlace, Office, Plan
+from micro_projects.founding.wizard.rules import NO_WORKBOOK
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.refusal import require_found as there
@@ -117,6 +118,7 @@ def add_for(by: Actor, plan: Plan, now: datetime) -> None:
     The CLI calls this directly.
     """
     district = there(queries.district(), rules.NOT_FOUNDED)
+    require(district.level == "district", NO_WORKBOOK)
     require(not plan.faults, rules.WRONG_WORKBOOK, count=len(plan.faults))
     require(plan.changes, rules.NOTHING_NEW)
     made = add_places(by, plan.places, places.by_names(), now)

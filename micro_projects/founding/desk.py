@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from micro_projects.community.people.activation import queries as activation
+from micro_projects.community.places.queries import get_sole_community_code
 from micro_projects.founding import queries, rules
 from micro_projects.founding.queries import Begun
 from micro_projects.kernel.actor import Actor
@@ -15,6 +16,7 @@ from micro_projects.kernel.refusal import N_
 HOLIDAYS = N_("导入%(year)s年的放假安排：现在的工作日历是暂定的")
 ACCOUNTS = N_("%(count)s位任职的人还没有账号：发给他们激活码，或者打印激活单")
 ROLL = N_("导入%(place)s的居民名册")
+INVITE = N_("给%(place)s的居民发邀请码")
 CYCLE = N_("%(place)s还没有年度：请召集人或者社区工作者规划第一个")
 OTHERS = N_("另有%(count)s个社区也还没有")
 
@@ -32,7 +34,8 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
     if waiting := activation.officials_without_code(top, now):
         made.append(DeskItem(ACCOUNTS, "people.slips", {"place": code}, None, {"count": str(waiting)}))
     begun = queries.begun(top)
-    made += _of(ROLL, "people.import_roll", (one for one in begun if not one.roll))
+    admit = (INVITE, "people.show_invitations") if get_sole_community_code() else (ROLL, "people.import_roll")
+    made += _of(*admit, (one for one in begun if not one.roll))
     made += _of(CYCLE, "front.community", (one for one in begun if one.roll and not one.cycle))
     return made
 

@@ -22,6 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.ops import migrations, rehearsal, schema
 from micro_projects.settings import Settings, misspelt
+from micro_projects.web import sole_community
 from micro_projects.web.errors import is_unavailable
 from micro_projects.web.transactions import measure_clock_jump
 
@@ -37,6 +38,7 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
     findings = list(_place(app))
     if any(f.check == "schema" for f in findings):
         return findings
+    sole_community.load()
     checks = [check for module in registry.modules("checks") for check in module.CHECKS]
     if files:
         checks.append(file_checks.whole)

@@ -20,12 +20,16 @@ class SoleCommunity(NamedTuple):
 
 
 IN_DISTRICT = SoleCommunity()
+_seen: set[SoleCommunity] = set()
+"""Stays empty in a district, which spares `get` the context lookup: it runs for every translated message."""
 
 
 def load() -> None:
     """Fill the cache if setup is done. Runs before requests, write transactions and `doctor`."""
     if KEY not in current_app.extensions and (found := hookspecs.find_sole_community()) is not None:
         current_app.extensions[KEY] = found
+        if found.code:
+            _seen.add(found)
 
 
 def forget() -> None:
@@ -35,4 +39,4 @@ def forget() -> None:
 
 def get() -> SoleCommunity:
     """Return the cached value, without a query."""
-    return current_app.extensions.get(KEY, IN_DISTRICT) if has_app_context() else IN_DISTRICT
+    return current_app.extensions.get(KEY, IN_DISTRICT) if _seen and has_app_context() else IN_DISTRICT

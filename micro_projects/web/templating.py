@@ -11,13 +11,13 @@ from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup, escape
 
-from micro_projects.web.i18n.locale import Counted, catalogue, language
+from micro_projects.web.i18n.locale import Counted, adapt_chinese, catalogue, language
 
 
 @pass_eval_context
 def _gettext(evaluated: EvalContext, message: str, /, **values: Any) -> str:
     """Translate a template message, escaping it and filling its placeholders."""
-    found = message if not message or language() == "zh" else catalogue().gettext(message)
+    found = message and (adapt_chinese(message) if language() == "zh" else catalogue().gettext(message))
     return _filled(evaluated, found, values)
 
 

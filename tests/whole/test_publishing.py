@@ -47,6 +47,7 @@ UNSHOWN = {
     "disclosure.redactions.views.decide_redaction": LISTED,
     "disclosure.redactions.views.appeal_redaction": SAID,
     "founding.views.found": LISTED,
+    "founding.wizard.views.submit_wizard": LISTED,
     "founding.views.add": LISTED,
     "counter.sheet_views.sheet_post": LATER,
     "counter.views.second": LATER,

@@ -50,11 +50,18 @@ BY_CODE = {
     "council.tablet_vote",
 }
 """Voting without an account: typing a code writes nothing but that one was wrong, casting asks for its ticket."""
-BY_OPENING_CODE = {"founding.open_start", "founding.check", "founding.check_typed", "founding.found"}
+BY_OPENING_CODE = {
+    "founding.open_start",
+    "founding.check",
+    "founding.check_typed",
+    "founding.found",
+    "founding.submit_wizard",
+}
 """The first page, while there is no district: the terminal's code opens it."""
 BY_SLIP_OR_ROLL = {
     "people.activate",
     "people.choose_password",
+    "people.join",
     "people.register",
     "people.register_address",
     "people.register_password",

@@ -10,6 +10,7 @@ ACTS = {
     "people.two_step": SIGNED_IN,
     "people.activate": ANYONE,
     "people.print_slips": role("worker", "admin"),
+    "people.invite": role("worker", "admin"),
     "people.register": ANYONE,
     "people.ask_counter": ANYONE,
     "people.correct_own": SIGNED_IN,

@@ -15,12 +15,14 @@ from micro_projects.community.people.alike import may_be_one_name
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import AddAccount, CloseAccount, EndRole, GiveRole, ResetAccount
 from micro_projects.community.people.identity import Newcomer, match_people, person_for
+from micro_projects.community.people.invitations import actions as invitations
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.own_data.actions import close_account_for, require_closable
 from micro_projects.community.people.role_conflict_queries import format_warnings, list_conflicts
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
+from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.kernel.text import told_apart
 from micro_projects.tables import kinds
@@ -92,7 +94,7 @@ def give_role(place: str) -> Any:
         lambda at: actions.give_role(
             get_actor(),
             found_place,
-            _who(form, at),
+            _who(form, found_place, at),
             form.role.data,
             form.from_on.data,
             form.until_on.data,
@@ -103,13 +105,16 @@ def give_role(place: str) -> Any:
     )
 
 
-def _who(form: GiveRole, at: datetime) -> int:
+def _who(form: GiveRole, place: Place, at: datetime) -> int:
     """Return the id of the person with the form's login or ID number, creating them if they are new and a name is
     given.
     """
     account = queries.account(form.login.data)
     if account is not None:
         return _named(account.person_id, form.name.data or "")
+    if form.name.data and not place.needs_id_number and not RESIDENT_ID.fullmatch(form.login.data):
+        newcomer = Newcomer(form.name.data, phone=kinds.compact(form.phone.data or ""))
+        return invitations.reserve_account(get_actor(), place, newcomer, form.login.data, at)
     try:
         number = kinds.IDENTITY.read(form.login.data, ColumnFormat(str(form.login.label.text), typed=True))
         phone = kinds.PHONE.read(form.phone.data or "", ColumnFormat(str(form.phone.label.text), typed=True))

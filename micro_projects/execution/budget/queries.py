@@ -53,7 +53,7 @@ def suggested(cycle: Cycle) -> Codes | None:
 
     Prefers the latest codes in this cycle, then in this community, then in a neighbouring community.
     """
-    around = cycle.path.rstrip("/").rpartition("/")[0] + "/"
+    around = "".join(cycle.path.rstrip("/").rpartition("/")[:2])
     query = (
         select(BudgetCode)
         .join(SubjectRow, SubjectRow.id == BudgetCode.cycle_id)

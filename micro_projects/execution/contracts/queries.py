@@ -43,8 +43,10 @@ def basis(project: Project) -> Basis | None:
 
 
 def office(project: Project) -> str:
-    """Return the name of the sub-district that signs contracts for the project's community."""
-    community = select(Place.parent_id).where(Place.id == project.place_id).scalar_subquery()
+    """Return the name of the sub-district that signs the project's contracts, or else of its community."""
+    community = (
+        select(func.coalesce(Place.parent_id, Place.id)).where(Place.id == project.place_id).scalar_subquery()
+    )
     return db.session.scalars(select(Place.name).where(Place.id == community)).one()
 
 

@@ -108,7 +108,7 @@ def of_several(path: str) -> bool:
     """Return whether the audited area at `path` is above community level, so that one response to the draft report
     does not end the comment period for the others.
     """
-    return path.count("/") < 3
+    return path.count("/") < 3 and "-" not in path  # only communities and grids have hyphenated codes
 
 
 def heard(responses: int, hear_until: datetime | None, now: datetime) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
-from functools import cache
+from functools import cache, lru_cache
 from io import BytesIO
 from pathlib import Path
 from typing import Any
@@ -15,8 +15,10 @@ from flask import Response, current_app, g, has_request_context, request
 from flask_babel import Babel, Domain
 
 from micro_projects.kernel.thread_safety import made_once
+from micro_projects.web import sole_community
 from micro_projects.web.i18n.compiler import load_compiled
 from micro_projects.web.i18n.lang_attributes import marked
+from micro_projects.web.i18n.standalone import reword_chinese, reword_english
 
 LOCALES = {"zh": "zh_Hans_CN", "en": "en"}
 COOKIE = "lang"
@@ -102,7 +104,48 @@ def in_english(msgid: str, file: str = "") -> str:
     return found
 
 
-_AS_WRITTEN = NullTranslations()
+@lru_cache(maxsize=8192)
+def _names_authority(message: str) -> bool:
+    """Return whether a text mentions the sub-district or the district."""
+    return reword_chinese(message) != message
+
+
+def adapt_chinese(message: str) -> str:
+    """Return a message id in a standalone council's words. Other installations and user text are unaffected."""
+    if sole_community.get().standalone and _names_authority(message) and in_english(message) != message:
+        return reword_chinese(message)
+    return message
+
+
+class _Standalone(NullTranslations):
+    """The messages of either language in a standalone council's words."""
+
+    def gettext(self, message: str) -> str:
+        """Translate and reword a message."""
+        if language() == "zh":
+            return adapt_chinese(message)
+        found = in_english(message)
+        if found == message or not _names_authority(message):
+            return found
+        return (
+            _counted(reword_english(found.written)) if isinstance(found, Counted) else reword_english(found)
+        )
+
+    def ngettext(self, msgid1: str, msgid2: str, n: int) -> str:
+        """Translate and reword a message with plural forms."""
+        if language() == "zh":
+            return reword_chinese(msgid1)
+        found = _english().ngettext(msgid1, msgid2, n)
+        return reword_english(found) if _names_authority(msgid1) else found
+
+    def pgettext(self, context: str, message: str) -> str:
+        """Translate a message within a context."""
+        return message if language() == "zh" else str(_english().pgettext(context, message))
+
+    ugettext, ungettext, upgettext = gettext, ngettext, pgettext
+
+
+_AS_WRITTEN, _STANDALONE = NullTranslations(), _Standalone()
 _g: Callable[[], Any] = g._get_current_object  # bypasses the proxy, as this runs for every message
 
 
@@ -116,6 +159,8 @@ class Catalogue(Domain):  # type: ignore[misc]  # the library has no types
 
 def catalogue() -> NullTranslations:
     """Return the translations for the request's language."""
+    if sole_community.get().standalone:
+        return _STANDALONE
     return _english() if language() == "en" else _AS_WRITTEN
 
 

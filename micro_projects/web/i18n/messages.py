@@ -13,6 +13,7 @@ from micro_projects.compat.tuples import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.formatting import day, last_minute, moment
+from micro_projects.web.i18n.locale import adapt_chinese
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +55,7 @@ def build_message(msgid: str, **facts: Any) -> Sentence:
 
 def format_message(text: str, kept: Mapping[str, Any], lang: str) -> str:
     """Fill the already translated `text` with stored values (see `Sentence.kept`), formatted for `lang`."""
+    text = adapt_chinese(text) if lang == "zh" else text
     return text % {name: _show(value, lang) for name, value in kept.items()} if kept else text
 
 

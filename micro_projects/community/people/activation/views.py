@@ -15,6 +15,7 @@ from micro_projects.community.people.activation.choosing import choosing
 from micro_projects.community.people.activation.forms import ActivationCode
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.blueprint import bp
+from micro_projects.community.people.invitations import queries as invitations
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests.models import PersonRequest
@@ -23,8 +24,11 @@ from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal
+from micro_projects.web.secret_flash import store_secret
 from micro_projects.web.transactions import begin_attempt, begin_write
 
+INVITATION = "invitation"
+"""Where an invitation code typed on the activation page waits for the joining form."""
 TICKET = "activating"
 """Session key for the id of the entered activation code and the time of entry."""
 
@@ -36,6 +40,9 @@ def activate() -> Any:
     form = ActivationCode()
     status = 422 if form.is_submitted() else 200
     if form.validate_on_submit():
+        if invitations.find_valid(form.code.data, now()):
+            store_secret(INVITATION, form.code.data, now())
+            return redirect(url_for("people.join"), 303)
         try:
             slip = _typed(form.code.data)
             if isinstance(slip, PersonRequest):

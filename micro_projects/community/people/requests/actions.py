@@ -185,7 +185,9 @@ def _decide(by: Actor, request: PersonRequest, outcome: str, reason: str | None,
 
 
 def require_own_number(by: Actor, national_id: str) -> None:
-    """Raise `Refused` (422) unless `national_id` is the actor's own ID number."""
+    """Raise `Refused` (422) unless `national_id` is the actor's own ID number, or is empty because they have none."""
+    if not national_id and not requests.has_id_number(by.id):
+        return
     require(queries.person_with("national_id", national_id) == by.id, request_rules.NOT_CONFIRMED)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
-from wtforms import SelectField, StringField, SubmitField
+from wtforms import PasswordField, SelectField, StringField, SubmitField
 
 from micro_projects.tables import kinds
 from micro_projects.web.forms import Form, at_most, required, to_half_width
@@ -44,6 +44,16 @@ class NewPhone(Form):
     phone = StringField(_l("新的手机号"), [required(), at_most(40), Reads(kinds.PHONE)], render_kw=_TEL)
     national_id = StringField(
         _l("身份证号码"), [required(), at_most(40), Reads(kinds.IDENTITY)], render_kw=_OFF
+    )
+    submit = SubmitField(_l("更改手机号"))
+
+
+class NewPhoneByPassword(Form):
+    """Form for changing the phone number of a resident who has no ID number."""
+
+    phone = NewPhone.phone
+    password = PasswordField(
+        _l("密码"), [required(), at_most(256)], render_kw={"autocomplete": "current-password"}
     )
     submit = SubmitField(_l("更改手机号"))
 

@@ -12,9 +12,17 @@ from flask import redirect, render_template, url_for
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.blueprint import bp
+from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.requests import rules
-from micro_projects.community.people.requests.forms import NewHousehold, NewName, NewPhone, PhoneCode
+from micro_projects.community.people.requests.forms import (
+    NewHousehold,
+    NewName,
+    NewPhone,
+    NewPhoneByPassword,
+    PhoneCode,
+)
+from micro_projects.community.people.requests.queries import has_id_number
 from micro_projects.community.people.rules import NO_ENTRY, PHONE_WAIT, WINDOW, compute_wait_minutes
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -33,13 +41,21 @@ from micro_projects.web.transactions import begin_attempt, begin_create, begin_w
 @allow("people.change_phone")
 def change_phone() -> Any:
     """Change the user's phone number after checking their ID number and, if SMS is configured, a verification code."""
-    form, by_code = NewPhone(), "sms" in codes.open_channels()
+    by_password = bool(get_actor().rolls) and not has_id_number(get_actor().id)
+    form, by_code = NewPhoneByPassword() if by_password else NewPhone(), "sms" in codes.open_channels()
+
+    def check() -> None:
+        """Count the attempt, and check the password where it stands in for the ID number."""
+        _count("phone")
+        if by_password:
+            account = db.session.get(Account, get_actor().id)
+            require(actions.password_fits(account, form.password.data), rules.WRONG_PASSWORD)
 
     def change(at: datetime, _counted: None) -> str:
         """Check the ID number, then change the phone number or, if SMS is configured, send a verification code to
         it; return the next page's URL.
         """
-        number, phone = form.national_id.data, form.phone.data
+        number, phone = form.data.get("national_id", ""), form.phone.data
         press, before = first_press(at)
         # the client controls duplicate detection, so always check
         asking.require_own_number(get_actor(), number)
@@ -56,9 +72,7 @@ def change_phone() -> Any:
         store_secret(url_for("people.confirm_phone"), [phone, code], before or at)
         return url_for("people.confirm_phone")
 
-    return handle_form(
-        form, change, partial(_page, form), str, ahead=partial(_count, "phone"), within=begin_write
-    )
+    return handle_form(form, change, partial(_page, form), str, ahead=check, within=begin_write)
 
 
 @bp.route("/account/phone/code", methods=["GET", "POST"])

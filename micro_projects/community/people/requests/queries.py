@@ -14,7 +14,8 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.identity import Said, phone_forms
-from micro_projects.community.people.models import Account
+from micro_projects.community.people.invitations.queries import find_person
+from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.models import PersonRequest
 from micro_projects.community.places.models import Place
@@ -60,6 +61,14 @@ def is_known(person_id: int, said: Said) -> bool:
     name, phone = queries.secret(person_id, "name") or "", queries.secret(person_id, "phone") or ""
     same_phone = bool(phone_forms(phone) & phone_forms(said.phone))
     return same_phone and bare(name) == bare(said.name)
+
+
+def has_id_number(person_id: int) -> bool:
+    """Return whether an ID number is registered for the person."""
+    query = select(PersonSecret.id).where(
+        PersonSecret.person_id == person_id, PersonSecret.kind == "national_id"
+    )
+    return db.session.scalar(query) is not None
 
 
 def by_mac(mac: bytes) -> PersonRequest | None:
@@ -129,8 +138,12 @@ def typed(request: PersonRequest) -> dict[str, str]:
 
 
 def whose(request: PersonRequest) -> int | None:
-    """Return the requester's person id, from their account or the submitted ID number; None if unknown."""
-    return request.person_id or queries.person_with("national_id", typed(request).get("national_id", ""))
+    """Return the requester's person id, from their account or the submitted details; None if unknown."""
+    if request.person_id or not (details := typed(request)):
+        return request.person_id
+    if "national_id" in details:
+        return queries.person_with("national_id", details["national_id"])
+    return find_person(request.place_id, details["name"], details["phone"], details["household"])
 
 
 class Standing(NamedTuple):

@@ -43,11 +43,14 @@ SAID = "said_who"
 def register() -> Any:
     """Start registration or password recovery: send a code if the details match the roll, else ask for an address."""
     form = WhoIAm()
+    without_id = [not one.needs_id_number for one in places.communities()]
+    if without_id and all(without_id) and not form.is_submitted():
+        return redirect(url_for("people.join"))
     extra, status = [], 422 if form.is_submitted() else 200
     if form.validate_on_submit():
         said = Newcomer(form.name.data, form.national_id.data, form.phone.data)
         try:
-            _count(said.national_id, request.remote_addr or "")
+            count_attempt(said.national_id, request.remote_addr or "")
         except Refused as refused:
             extra, status = format_refusal_lines(refused), refused.refusal.status
         else:
@@ -60,18 +63,24 @@ def register() -> Any:
             session[SAID] = pending_files.keep(json.dumps(said), "register")
             return redirect(url_for("people.register_address"), 303)
     by_sms = "sms" in codes.open_channels()
-    page = render_template("community/people/requests/register.html", form=form, extra=extra, by_sms=by_sms)
+    page = render_template(
+        "community/people/requests/register.html",
+        form=form,
+        extra=extra,
+        by_sms=by_sms,
+        may_join=any(without_id),
+    )
     return page, status
 
 
-def _count(national_id: str, address: str) -> None:
+def count_attempt(identity: str, address: str) -> None:
     """Record a registration attempt, right or wrong, to prevent enumeration.
 
     Raises `Refused` (429) over the rate limit.
     """
     limits = {
         f"register|{address}": rules.TRIES,
-        f"register-number|{national_id}": rules.PER_NUMBER,
+        f"register-number|{identity}": rules.PER_NUMBER,
         "register": rules.ALL_TRIES,
     }
     keys = {queries.vault().index("attempt", key): most for key, most in limits.items()}
@@ -145,8 +154,13 @@ def _received(code: str) -> str:
     """After a registration request is filed, discard the submitted identity details, store its tracking code for
     display, and return that page's URL.
     """
-    asked = require_found(requests.by_mac(codes.mac(code)), rules.NO_REQUEST)
     pending_files.drop(session.pop(SAID))
+    return store_tracking_code(code)
+
+
+def store_tracking_code(code: str) -> str:
+    """Store a request's tracking code for display and return that page's URL."""
+    asked = require_found(requests.by_mac(codes.mac(code)), rules.NO_REQUEST)
     shown = [db.session.get_one(Place, asked.place_id).name, base32.grouped(code, GROUP).replace("-", " ")]
     return store_secret(url_for("people.registered"), shown, asked.asked_at)
 

@@ -74,3 +74,4 @@ NOT_CONFIRMED = Refusal(
     422,
 )
 """For signed-in users changing their own details."""
+WRONG_PASSWORD = Refusal("password_not_confirmed", N_("密码不对，没有更改。"), N_("请核对后再交。"), 422)

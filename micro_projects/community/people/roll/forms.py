@@ -55,6 +55,12 @@ class AddResident(_Resident):
     submit = SubmitField(_l("列入名册"))
 
 
+class AddResidentWithoutId(AddResident):
+    """Form for adding a resident in a community that does not require ID numbers."""
+
+    national_id = StringField(_l("证件号码"), [at_most(40), Reads(kinds.IDENTITY)], render_kw=_OFF)
+
+
 class MendResident(_Resident):
     """Form for correcting a resident; empty fields stay unchanged."""
 

@@ -14,6 +14,7 @@ from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation.queries import in_office_beyond
 from micro_projects.community.people.alike import bare
 from micro_projects.community.people.identity import keep_number, match_people, phone_forms
+from micro_projects.community.people.invitations.queries import find_person
 from micro_projects.community.people.models import FORMER_PHONE, Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, households, resident_rules, sealing
 from micro_projects.community.places.models import Place
@@ -44,6 +45,8 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     permit(by, "people.add_resident", place.id, place.path)
     band, sex = resident_rules.known_of(said.national_id, now.astimezone(ZONE).date())
     person_id = match_people([said])[0]
+    if not said.national_id:
+        person_id = find_person(place.id, said.name, said.phone, said.household)
     other = Details()
     if person_id is not None:
         require_on_none(person_id, place)

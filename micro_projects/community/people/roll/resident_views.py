@@ -16,7 +16,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll_actions
 from micro_projects.community.people.roll import helped, households, resident_actions, search
 from micro_projects.community.people.roll.clue_rules import field_of
-from micro_projects.community.people.roll.forms import AddResident, MendResident
+from micro_projects.community.people.roll.forms import AddResident, AddResidentWithoutId, MendResident
 from micro_projects.community.people.roll.resident_rules import REASONS
 from micro_projects.community.people.roll.views import kept_by_me
 from micro_projects.community.places import queries as places
@@ -51,7 +51,13 @@ def find_on_roll(place: str) -> Any:
 @allow("people.add_resident")
 def add_resident(place: str) -> Any:
     """Show the form for adding a resident."""
-    return _adding(kept_by_me(place), AddResident())
+    community = kept_by_me(place)
+    return _adding(community, _get_add_form(community)())
+
+
+def _get_add_form(community: Place) -> type[AddResident]:
+    """Return the community's form class for adding a resident."""
+    return AddResident if community.needs_id_number else AddResidentWithoutId
 
 
 @bp.post("/c/<place>/roll/new")
@@ -61,13 +67,14 @@ def add_resident_post(place: str) -> Any:
     community = kept_by_me(place)
     if "begun" in request.form:
         field, typed = field_of(request.form["begun"])
-        return _adding(community, AddResident(formdata=None, **{field: typed}))
-    form = AddResident()
+        return _adding(community, _get_add_form(community)(formdata=None, **{field: typed}))
+    form = _get_add_form(community)()
     _grids(form, community)
 
     def then(entry: RollEntry) -> str:
         """Return the URL of the new resident's service counter page, noting whether their ID number was stored."""
-        done = "added" if queries.person_with("national_id", form.national_id.data) else "without_number"
+        number = form.national_id.data
+        done = "added" if not number or queries.person_with("national_id", number) else "without_number"
         return url_for("counter.person", place=community.code, code=entry.code, done=done)
 
     return handle_form(

@@ -1,0 +1,98 @@
+"""Issue, revoke and redeem invitation codes."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people.activation import queries as codes
+from micro_projects.community.people.activation.models import Activation
+from micro_projects.community.people.activation.rules import LENGTH, LIFE, require_login
+from micro_projects.community.people.identity import Newcomer, person_for
+from micro_projects.community.people.invitations import queries, rules
+from micro_projects.community.people.invitations.models import ResidentInvitation
+from micro_projects.community.people.models import Account, Person
+from micro_projects.community.people.roll import clues, households
+from micro_projects.community.people.roll.resident_actions import Details, require_on_none
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.kernel import base32
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import require, require_found
+from micro_projects.web.access import permit
+
+
+def issue_invitations(by: Actor, place: Place, count: int, now: datetime) -> list[str]:
+    """Create and return `count` codes. Only their hashes are stored."""
+    permit(by, "people.invite", place.id, place.path)
+    require(not place.needs_id_number, rules.ID_NUMBER_NEEDED)
+    issued = [base32.generate_code(LENGTH) for _ in range(count)]
+    db.session.add_all(
+        ResidentInvitation(
+            place_id=place.id, mac=codes.mac(code), issued_by=by.id, issued_at=now, expires_at=now + LIFE
+        )
+        for code in issued
+    )
+    journal.write_audit_entry(by, "people.invite", None, now, place=place.id, count=count)
+    return issued
+
+
+def revoke_invitations(by: Actor, place: Place, now: datetime) -> None:
+    """Cancel all of a community's unused codes."""
+    permit(by, "people.invite", place.id, place.path)
+    unused = queries.list_valid(place.id, now)
+    for invitation in unused:
+        invitation.revoked_at = now
+    journal.write_audit_entry(by, "people.revoke_invitations", None, now, place=place.id, count=len(unused))
+
+
+def redeem_invitation(by: Actor, code: str, details: Details, now: datetime) -> Activation | None:
+    """Put the code's holder on the roll. For a newcomer, the code becomes the returned activation code.
+
+    An invitation names nobody, so it never opens the account of someone already registered.
+    """
+    permit(by, "people.register", 0, "")
+    invitation = require_found(queries.find_valid(code, now), rules.INVALID)
+    place = db.session.get_one(Place, invitation.place_id)
+    require(not place.needs_id_number, rules.ID_NUMBER_NEEDED)
+    known = queries.find_person(place.id, details.name, details.phone, details.household)
+    require(known in (None, by.person_id), rules.REGISTERED_ALREADY)
+    person_id = by.person_id or people_actions.add_person(by, details.name, now, phone=details.phone).id
+    require_on_none(person_id, place)
+    entry = people_actions.enrol(
+        place.id, None, person_id, households.as_kept(place.id, details.household)[0], now
+    )
+    clues.put(clues.prepare([entry]))
+    invitation.used_at = now
+    journal.write_audit_entry(
+        by,
+        "people.redeem_invitation",
+        None,
+        now,
+        on_behalf_of=person_id,
+        place=place.id,
+        person=invitation.issued_by,
+    )
+    if by.person_id:
+        return None
+    activation = Activation(
+        person_id=person_id,
+        place_id=place.id,
+        mac=invitation.mac,
+        issued_by=invitation.issued_by,
+        issued_at=now,
+        expires_at=now + LIFE,
+    )
+    db.session.add(activation)
+    db.session.flush()
+    return activation
+
+
+def reserve_account(by: Actor, place: Place, newcomer: Newcomer, login: str, now: datetime) -> int:
+    """Register a future role holder without an ID number and return their id. A slip activates the account."""
+    permit(by, "people.add_account", place.id, place.path)
+    person = db.session.get_one(Person, person_for(by, newcomer, now))
+    if db.session.get(Account, person.id) is None:
+        people_actions.add_account(by, place, person, require_login(login), "", now)
+    return person.id

@@ -1,0 +1,36 @@
+"""Forms for issuing invitation codes and for joining without an ID number."""
+
+from __future__ import annotations
+
+from flask_babel import lazy_gettext as _l
+from wtforms import BooleanField, IntegerField, SelectField, StringField, TelField
+from wtforms.validators import NumberRange
+
+from micro_projects.community.people.invitations.rules import MOST_AT_ONCE
+from micro_projects.tables import kinds
+from micro_projects.web.forms import Form, at_most, required
+from micro_projects.web.import_feedback import Reads
+
+
+class InviteForm(Form):
+    """The number of codes to issue."""
+
+    count = IntegerField(_l("要几个邀请码"), [required(), NumberRange(1, MOST_AT_ONCE)], default=10)
+
+
+class JoinForm(Form):
+    """A resident's details, with or without an invitation code."""
+
+    code = StringField(
+        _l("邀请码"),
+        [at_most(60)],
+        description=_l("有邀请码，马上就能加入。没有的，或者忘记了密码，空着不填，由工作人员确认。"),
+        render_kw={"autocomplete": "off", "autocapitalize": "characters", "data-letter-code": ""},
+    )
+    place = SelectField(_l("所在社区"), choices=[])
+    name = StringField(
+        _l("姓名"), [required(), at_most(40), Reads(kinds.NAME)], render_kw={"autocomplete": "name"}
+    )
+    household = StringField(_l("楼栋和房号"), [required(), at_most(30), Reads(kinds.HOUSEHOLD)])
+    phone = TelField(_l("手机号"), [at_most(40), Reads(kinds.PHONE)])
+    adult = BooleanField(_l("我住在这里，已满 18 周岁"), [required(_l("请确认后勾选。"))])

@@ -1,0 +1,54 @@
+"""Queries for invitation codes, and for recognising residents who have no ID number."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from sqlalchemy import Select, func, select
+
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.activation import queries as codes
+from micro_projects.community.people.alike import bare
+from micro_projects.community.people.identity import Newcomer, match_people
+from micro_projects.community.people.invitations.models import ResidentInvitation
+from micro_projects.community.people.models import RollEntry
+from micro_projects.community.people.roll import households
+from micro_projects.extensions import db
+from micro_projects.kernel import base32
+
+
+def _select_valid(now: datetime) -> Select[ResidentInvitation]:
+    """Select the invitations that can still be used."""
+    row = ResidentInvitation
+    return select(row).where(row.used_at.is_(None), row.revoked_at.is_(None), row.expires_at > now)
+
+
+def find_valid(code: str, now: datetime) -> ResidentInvitation | None:
+    """Return the usable invitation with this code."""
+    mac = codes.mac(base32.normalize_code(code))
+    return db.session.scalar(_select_valid(now).where(ResidentInvitation.mac == mac))
+
+
+def list_valid(place_id: int, now: datetime) -> Sequence[ResidentInvitation]:
+    """Return a community's usable invitations."""
+    return db.session.scalars(_select_valid(now).where(ResidentInvitation.place_id == place_id)).all()
+
+
+def count_used(place_id: int) -> int:
+    """Return how many residents joined a community by invitation."""
+    query = select(func.count(ResidentInvitation.used_at)).where(ResidentInvitation.place_id == place_id)
+    return db.session.scalar(query) or 0
+
+
+def find_person(place_id: int, name: str, phone: str, household: str) -> int | None:
+    """Return the person with this name and either this phone number or this household."""
+    if person_id := match_people([Newcomer(name, phone=phone)])[0]:
+        return person_id
+    query = select(RollEntry.person_id).where(
+        RollEntry.place_id == place_id,
+        RollEntry.household.in_(households.ways_of(place_id, household)),
+        RollEntry.removed_at.is_(None),
+    )
+    names = people.secrets(db.session.scalars(query).all(), "name")
+    return next((one for one, known in names.items() if bare(known) == bare(name)), None)

@@ -1,0 +1,126 @@
+"""Set up one community without a district, and change a community's settings."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import datetime, timedelta
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.people import actions as people_actions
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.alike import bare
+from micro_projects.community.people.models import Account, Person
+from micro_projects.community.people.roll import households
+from micro_projects.community.places import actions as place_actions
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.features import FEATURES
+from micro_projects.community.places.models import Place
+from micro_projects.deliberation.council.seats import actions as seat_actions
+from micro_projects.deliberation.council.seats import member_actions
+from micro_projects.extensions import db
+from micro_projects.founding import actions as founding
+from micro_projects.founding import names, queries
+from micro_projects.founding.reading import EVERYBODY
+from micro_projects.founding.rules import ALREADY, NO_ADMINISTRATOR
+from micro_projects.founding.wizard.rules import TERM_YEARS, Member, Setup
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.refusal import require, require_found
+from micro_projects.web import sole_community
+from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
+
+CODE_PREFIX = "SQ"
+"""Stands for 社区 where other community codes name their sub-district, so that all codes have one form."""
+
+
+def create_community(setup: Setup, login: str, password_hash: str, now: datetime) -> Account:
+    """Create the community as the root area, with its calendar, log, duties and council.
+
+    Returns the administrator's account. Call `sole_community.forget` if the transaction is rolled back.
+    """
+    require(not queries.is_founded(), ALREADY)
+    today = now.astimezone(ZONE).date()
+    place = _create_place(setup, now)
+    founding.begin_calendar(range(today.year, today.year + founding.YEARS), now)
+    persons = _create_people(place, setup, now)
+    for role, name in setup.holders.items():
+        people_actions.add_role_holding(CLOCK_ACTOR, place.id, persons[bare(name)].id, role, today, None, now)
+    db.session.flush()
+    founding.begin_disclosing(place, now)
+    administrator = persons[bare(setup.holders["admin"])]
+    by = require_found(people.actor(administrator.id, now), NO_ADMINISTRATOR)
+    journal.write_audit_entry(by, "founding.found", None, now, place=place.id)
+    until = today + timedelta(days=round(365.25 * TERM_YEARS))
+    for number, member in enumerate(setup.members, 1):
+        seat = seat_actions.make_seat(by, place, number, "group", EVERYBODY, None, today, now)
+        member_actions.seat_member(
+            by, place, persons[bare(member.name)].id, seat, "elected", today, until, now
+        )
+    return people_actions.make_account(CLOCK_ACTOR, place.id, administrator, login, password_hash, now)
+
+
+def _create_place(setup: Setup, now: datetime) -> Place:
+    """Create the root community with the wizard's choices."""
+    code = names.code("community", setup.name, CODE_PREFIX, ())
+    english = setup.name if setup.name.isascii() else names.english("community", setup.name)
+    place = place_actions.add_place(CLOCK_ACTOR, None, "community", code, setup.name, english, now)
+    place.preset, place.first_budget, place.needs_id_number = setup.preset, setup.budget, False
+    place.unused_features = _list_unused(setup.features)
+    sole_community.forget()
+    sole_community.load()  # the first log entries already use the council's own words
+    return place
+
+
+def _create_people(place: Place, setup: Setup, now: datetime) -> dict[str, Person]:
+    """Create everyone named, once, and return them by normalised name."""
+    persons: dict[str, Person] = {}
+    for one in (*setup.members, *map(Member, setup.holders.values())):
+        if bare(one.name) in persons:
+            continue
+        person = people_actions.add_person(CLOCK_ACTOR, one.name, now, in_full=True, phone=one.phone)
+        persons[bare(one.name)] = person
+        if one.household:
+            people_actions.enrol(
+                place.id, None, person.id, households.as_kept(place.id, one.household)[0], now
+            )
+    return persons
+
+
+def _list_unused(features: Collection[str]) -> str:
+    """Return the stored form of the features that are not among `features`."""
+    return " ".join(code for code in FEATURES if code not in features)
+
+
+def save_settings(
+    by: Actor,
+    place: Place,
+    now: datetime,
+    *,
+    features: Collection[str],
+    needs_id_number: bool,
+    address: str,
+    phone: str,
+) -> None:
+    """Change a community's features, admission of residents and contact details."""
+    permit(by, "founding.edit_settings", place.id, place.path)
+    place.unused_features, place.needs_id_number = _list_unused(features), needs_id_number
+    place.address, place.phone = address, phone
+    journal.write_audit_entry(
+        by,
+        "founding.edit_settings",
+        None,
+        now,
+        place=place.id,
+        features=sorted(features),
+        needs_id_number=needs_id_number,
+    )
+
+
+def add_grids(by: Actor, place: Place, grid_names: Sequence[str], now: datetime) -> None:
+    """Add the grids that the community does not have yet."""
+    permit(by, "places.add", place.id, place.path)
+    codes = {grid.name: grid.code for grid in places.grids(place.id)}
+    for name in grid_names:
+        if name not in codes:
+            codes[name] = names.code("grid", name, place.code, codes.values())
+            place_actions.add_place(by, place, "grid", codes[name], name, names.english("grid", name), now)
