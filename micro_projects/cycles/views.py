@@ -14,6 +14,7 @@ from micro_projects.cycles import actions, pack_rules, pack_table, planning, que
 from micro_projects.cycles.blueprint import bp
 from micro_projects.cycles.forms import LEAD, OpenCycle, PlanCycle, starting
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.presets import build_pack
 from micro_projects.kernel.batch import Slug, make_slug
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -52,7 +53,8 @@ def _begun(community: Place) -> PlanCycle:
     taken = {c.year for c in queries.of_place(community.id) if c.state != "dropped"}
     year = next(one for one in count((today + LEAD).year) if one not in taken)
     last = queries.find(community.code, year) or queries.before(community.id, year)
-    return PlanCycle(data=starting(year, today, last.pack if last else None))
+    chosen = build_pack(community.preset, community.first_budget) if community.preset else None
+    return PlanCycle(data=starting(year, today, last.pack if last else chosen))
 
 
 def _get_batch_year() -> int | None:

@@ -18,6 +18,7 @@ from micro_projects.community.places import (
     map_rules,
     queries,
 )
+from micro_projects.community.places.coordinates import SYSTEMS
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web import import_feedback as said
 from micro_projects.web.transactions import begin_write
@@ -99,15 +100,32 @@ def place() -> None:
 @place.command("map")
 @click.argument("community")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
-def import_map(community: str, file: Path) -> None:
+@click.option("--crs", type=click.Choice(list(SYSTEMS)), help="Coordinate system, if the file names none.")
+def import_map(community: str, file: Path, crs: str | None = None) -> None:
     """Import a community's map from a GeoJSON FILE. COMMUNITY is its name or code, such as FT-LH."""
     found = queries.named(community)
     with file.open("rb") as opened:
         data = opened.read(map_rules.LARGEST + 1)
-    checked = map_rules.read(data, {grid.code for grid in queries.grids(found.id)})
+    grids = {grid.code for grid in queries.grids(found.id)}
+    checked = map_rules.read(data, grids)
+    if (named := map_rules.find_system(data)) is None:
+        checked = map_rules.read(data, grids, system=crs or _ask_for_system())
+    elif crs not in (None, named):
+        raise click.UsageError(
+            f"the file says that its coordinates are {named}: correct it, or leave out --crs"
+        )
     with begin_write() as at:
         row = map_actions.put_map(CLOCK_ACTOR, found, checked, at)
     click.echo(f"map of {found.code}, edition {row.edition}: {len(checked.grids)} grids")
+
+
+def _ask_for_system() -> str:
+    """Ask at a terminal. A script gets GeoJSON's standard system, as it always has, and a warning."""
+    question = "The file names no coordinate system (Amap and Tencent use gcj02, Baidu bd09)"
+    if sys.stdin.isatty():
+        return str(click.prompt(question, type=click.Choice(list(SYSTEMS))))
+    click.echo(f"{question}: read as wgs84. If that is wrong, run again with --crs.", err=True)
+    return "wgs84"
 
 
 COMMANDS = (calendar, place)

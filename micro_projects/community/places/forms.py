@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
 from flask_wtf.file import FileField, FileRequired
-from wtforms import SubmitField
+from wtforms import RadioField, SubmitField
+from wtforms.fields import SelectChoice
 
-from micro_projects.web.forms import Form
+from micro_projects.community.places.coordinates import SYSTEMS
+from micro_projects.community.places.map_rules import NO_SYSTEM
+from micro_projects.web.forms import Form, require_choice
 
 
 class ImportMap(Form):
@@ -15,7 +18,18 @@ class ImportMap(Form):
     file = FileField(
         _l("地图文件"),
         [FileRequired(_l("请选择地图文件。"))],
-        description=_l("GeoJSON，不超过 200 kB，WGS-84 坐标。页面报错后要重新选择一次。"),
+        description=_l("GeoJSON，不超过 200 kB。页面报错后要重新选择一次。"),
         render_kw={"accept": ".geojson,.json,application/geo+json"},
     )
     submit = SubmitField(_l("预览地图"))
+
+
+class ChooseSystem(Form):
+    """The question on the preview of a map whose file names no coordinate system."""
+
+    system = RadioField(
+        _l("这张图用的是哪种坐标系？"),
+        [require_choice()],
+        choices=[SelectChoice(code, _l(label)) for code, label in SYSTEMS.items()],
+        description=_l(NO_SYSTEM),
+    )

@@ -15,6 +15,7 @@ from itertools import pairwise
 from math import cos, hypot, radians
 from typing import Any, NamedTuple, NoReturn
 
+from micro_projects.community.places.coordinates import convert_to_wgs84
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 LARGEST = 200_000
@@ -44,9 +45,10 @@ NOT_JSON = _refusal("not_json", N_("文件不是 GeoJSON：读不出来，或者
 NOT_COLLECTION = _refusal("not_collection", N_("文件最外层要是 FeatureCollection，里面是 features 列表。"))
 OTHER_SYSTEM = _refusal(
     "other_system",
-    N_("文件写明了别的坐标系（crs）。地图只收 WGS-84 或 CGCS2000 经纬度。"),
+    N_("文件写明了别的坐标系（crs）。地图只收 WGS-84、CGCS2000、GCJ-02 或 BD-09 经纬度。"),
     N_("请在制图软件里导出为 WGS-84（EPSG:4326），再上传一次。"),
 )
+NO_SYSTEM = N_("文件没有写明坐标系。选错了，位置会偏几百米；不清楚的，请问画图的人用的是哪家地图。")
 KML = _refusal(
     "kml",
     N_("这是 KML 文件，不是 GeoJSON。"),
@@ -160,21 +162,22 @@ class Map:
         return json.dumps(whole, ensure_ascii=False, separators=(",", ":"))
 
 
-def read(data: bytes, codes: Set[str], *, kept: bool = False) -> Map:
+def read(data: bytes, codes: Set[str], *, kept: bool = False, system: str = "wgs84") -> Map:
     """Parse GeoJSON as a map of the grids `codes`. Raises `Refused` (422) at the first error.
 
-    `kept` skips the size limit for the output of `Map.written`, which may be longer than the upload.
+    `kept` skips the size limit for the output of `Map.written`, which may be longer than the upload. `system` is the
+    coordinate system of a file that names none; the map is always in WGS-84.
     """
     require(kept or len(data) <= LARGEST, TOO_LARGE)
     require(b"<kml" not in data[:1000].lower(), KML)
     require(not data.startswith((b"PK", b"\0\0\x27\x0a")), SHAPEFILE)
     whole = _json(data)
+    system = _read_system(whole) or system
     if isinstance(whole, dict) and whole.get("type") == "Feature":
         whole = {"type": "FeatureCollection", "features": [whole]}
     require(isinstance(whole, dict) and whole.get("type") == "FeatureCollection", NOT_COLLECTION)
-    require(_is_wgs84(whole.get("crs")), OTHER_SYSTEM)
     require(isinstance(whole.get("features"), list), NOT_COLLECTION)
-    reading = _Reading(codes)
+    reading = _Reading(codes, system)
     for n, feature in enumerate(whole["features"], 1):
         reading.take(n, feature)
     return reading.made()
@@ -191,14 +194,30 @@ def codes_in(data: bytes) -> set[str]:
     return {code.strip().upper() for code in named if isinstance(code, str)}
 
 
-def _is_wgs84(crs: Any) -> bool:
-    """Return whether a GeoJSON `crs` is absent, WGS-84 or CGCS2000 (EPSG:4490).
+def find_system(data: bytes) -> str | None:
+    """Return the coordinate system that a valid map file names, if any."""
+    return _read_system(_json(data))
 
-    Planning offices use CGCS2000, which is within about a metre of WGS-84.
-    """
+
+# Planning offices use CGCS2000 (EPSG:4490), which is within about a metre of WGS-84.
+_SYSTEM_NAMES = {
+    "wgs84": r"(CRS:?84|EPSG:+(4326|4490)|WGS[-_ ]?84|CGCS[-_ ]?2000)$",
+    "gcj02": r"GCJ[-_: ]?02$",
+    "bd09": r"BD[-_: ]?09(LL)?$",
+}
+
+
+def _read_system(whole: Any) -> str | None:
+    """Return the system in a GeoJSON object's `crs`, or None without one. Raises `Refused` for an unknown one."""
+    crs = whole.get("crs") if isinstance(whole, dict) else None
+    if crs is None:
+        return None
     about = crs.get("properties") if isinstance(crs, dict) else None
-    name = about.get("name") if isinstance(about, dict) else None
-    return crs is None or (isinstance(name, str) and bool(re.search(r"(CRS:?84|EPSG:+(4326|4490))$", name)))
+    name = about.get("name") if isinstance(about, dict) else crs
+    for system, pattern in _SYSTEM_NAMES.items():
+        if isinstance(name, str) and re.search(pattern, name, re.IGNORECASE):
+            return system
+    raise Refused(OTHER_SYSTEM)
 
 
 def _json(data: bytes) -> Any:
@@ -217,9 +236,9 @@ def _no_number(word: str) -> NoReturn:
 class _Reading:
     """Accumulates and validates the features of one file."""
 
-    def __init__(self, codes: Set[str]) -> None:
+    def __init__(self, codes: Set[str], system: str) -> None:
         """Start collecting a GeoJSON community map's features; `codes` are the grid codes it may refer to."""
-        self.codes = codes
+        self.codes, self.system = codes, system
         self.left = COORDINATES
         self.grids: dict[str, Grid] = {}
         self.lines: list[Line] = []
@@ -277,7 +296,7 @@ class _Reading:
         """
         self.left -= len(_list(n, listed))
         require(self.left >= 0, TOO_MANY)
-        return tuple(_position(n, p) for p in listed)
+        return tuple(_position(n, p, self.system) for p in listed)
 
     def made(self) -> Map:
         """Return the finished map. Raises `Refused` if it has no grids or is too wide."""
@@ -296,14 +315,15 @@ def _list(n: int, value: Any) -> list[Any]:
     return list(value)
 
 
-def _position(n: int, pair: Any) -> Position:
+def _position(n: int, pair: Any, system: str) -> Position:
     """Validate a coordinate pair of feature number `n` and return it in millionths of a degree."""
     require(isinstance(pair, list) and len(pair) in (2, 3), WRONG_POSITION, n=n)
     numbers = all(type(v) in (int, float) for v in pair)  # infinity fails the range check below
     require(numbers, WRONG_POSITION, n=n)
     require(not (abs(pair[0]) <= 90 < abs(pair[1]) <= 180), LATITUDE_FIRST, n=n)
     require(abs(pair[0]) <= 180 and abs(pair[1]) <= 90, OFF_EARTH, n=n)
-    return round(pair[0] * UNIT), round(pair[1] * UNIT)
+    lon, lat = convert_to_wgs84(pair[0], pair[1], system)
+    return round(lon * UNIT), round(lat * UNIT)
 
 
 def _around(points: list[Position]) -> Extent:

@@ -8,7 +8,8 @@ from flask import Response, make_response, render_template, request, url_for
 
 from micro_projects.community.places import map_actions, map_queries, map_rules, map_sample, queries
 from micro_projects.community.places.blueprint import bp
-from micro_projects.community.places.forms import ImportMap
+from micro_projects.community.places.coordinates import SYSTEMS
+from micro_projects.community.places.forms import ChooseSystem, ImportMap
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -81,13 +82,24 @@ def look_at_map(place: str) -> Any:
     community, form = _kept_by_me(place), ImportMap()
     if not form.validate():
         return _upload_page(community, form), 422
+    data = form.file.data.stream.read(map_rules.LARGEST + 1)
     try:
-        checked = _read(community, form)
+        checked = map_rules.read(data, {grid.code for grid in queries.grids(community.id)})
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
         return _upload_page(community, form), refused.refusal.status
+    system = map_rules.find_system(data)
+    return _render_preview(community, checked, None if system else ChooseSystem(None), system)
+
+
+def _render_preview(
+    community: Place, checked: map_rules.Map, question: ChooseSystem | None, system: str | None = None
+) -> str:
+    """Render a map beside the current one, with its file's coordinate `system` or the `question` about it."""
     return render_template(
         "community/map_look.html",
+        question=question,
+        system=SYSTEMS.get(system or ""),
         place=community,
         old=map_queries.in_force(community.id),
         new=map_queries.looked_at(community, checked),
@@ -95,10 +107,12 @@ def look_at_map(place: str) -> Any:
     )
 
 
-def _read(community: Place, form: ImportMap, written: str = "") -> map_rules.Map:
+def _read(community: Place, form: ImportMap, written: str, system: str = "wgs84") -> map_rules.Map:
     """Parse the previewed GeoJSON `written` if given, else the form's file."""
     data = written.encode() or form.file.data.stream.read(map_rules.LARGEST + 1)
-    return map_rules.read(data, {grid.code for grid in queries.grids(community.id)}, kept=bool(written))
+    return map_rules.read(
+        data, {grid.code for grid in queries.grids(community.id)}, kept=bool(written), system=system
+    )
 
 
 @bp.post("/c/<place>/map/upload")
@@ -107,6 +121,10 @@ def import_map_post(place: str) -> Any:
     """Validate an uploaded or previewed map and save it as the new version."""
     community, form = _kept_by_me(place), ImportMap()
     written = request.form.get("written", "")
+    # Clients that skip the preview are not asked: GeoJSON is in WGS-84 unless they say otherwise.
+    question, asked = ChooseSystem(), "ask_system" in request.form or "system" in request.form
+    if asked and (written or form.validate()) and not question.validate():
+        return _render_preview(community, _read(community, form, written), question), 422
 
     def page(refused: Refused | None) -> Any:
         """Render the map upload page, with any refusal as the file field's error."""
@@ -118,7 +136,7 @@ def import_map_post(place: str) -> Any:
         lambda at, checked: map_actions.import_map(get_actor(), community, checked, at),
         page,
         lambda row: url_for("places.map_page", place=community.code, done=row.edition),
-        ahead=lambda: _read(community, form, written),
+        ahead=lambda: _read(community, form, written, question.system.data or "wgs84"),
     )
 
 

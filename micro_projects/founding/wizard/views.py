@@ -99,7 +99,7 @@ def _render_step(forms: Sequence[Form], step: int, extra: Sequence[str] = ()) ->
     )
 
 
-@bp.get("/c/<place>/duties")
+@bp.get("/c/<place>/responsibilities")
 @allow("people.holders")
 def show_duties(place: str) -> str:
     """Show who holds each duty, which need different people, and who takes approvals and appeals."""
