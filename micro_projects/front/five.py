@@ -67,14 +67,14 @@ def desks(
         Desk(
             _("矛盾调处"),
             _("邻里纠纷，可以申请调解"),
-            link("neighbourhood.mediation", place=place.code),
+            link("neighbourhood.mediation", place=place.code) if place.uses("mediation") else "",
         ),
         Desk(
             _("网络信息"),
             ngettext("%(num)d件反映的事在办", "%(num)d件反映的事在办", at_hand.matters)
             if at_hand.matters
             else _("身边有事，可以反映"),
-            link("neighbourhood.of_place", place=place.code),
+            link("neighbourhood.of_place", place=place.code) if place.uses("service_requests") else "",
         ),
     )
     return [desk for desk in every if desk.url]
