@@ -24,6 +24,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described
 from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.access import may
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
 OPENING_MOTION = N_("同意按公布的实施细则和日程，启动%(year)d年度民生微实事。")
@@ -86,7 +87,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
                 DeskItem(PLAN_WAITS, "front.cycle", cycle.url_args, facts={"year": cycle.year}, waits=True)
             )
     chairs = [h.place_id for h in actor.holdings if h.role == "moderator"]
-    for place in queries.without_one(chairs) if chairs else ():
+    for place in queries.without_one(chairs, now.astimezone(ZONE).year) if chairs else ():
         items.append(DeskItem(BEGIN_ONE, "cycles.plan", {"place": place.code}, facts={"place": place.name}))
     return items
 

@@ -206,18 +206,18 @@ def _of_subjects(ids: Sequence[int]) -> Executable:
     return query.where(SubjectRow.id.in_(ids), Cycle.pack_hash.is_not(None))
 
 
-def without_one(place_ids: Sequence[int]) -> Sequence[Place]:
-    """Return those of the communities that have no planned, approved or open cycle."""
-    return db.session.scalars(*_without_one(place_ids)).all()
+def without_one(place_ids: Sequence[int], year: int = 9999) -> Sequence[Place]:
+    """Return those of the communities that have no planned, approved or open cycle, nor an ended one of `year`."""
+    return db.session.scalars(*_without_one(place_ids, year)).all()
 
 
 @built_once
-def _without_one(place_ids: Sequence[int]) -> Executable:
+def _without_one(place_ids: Sequence[int], year: int) -> Executable:
     """Build the query for those communities that have no planned, approved or open cycle."""
     going = exists().where(
         SubjectRow.id == Cycle.id,
         SubjectRow.place_id == Place.id,
-        Cycle.state.in_(("planned", "moved", "open")),
+        Cycle.state.in_(("planned", "moved", "open")) | ((Cycle.state == "ended") & (Cycle.year >= year)),
     )
     query = select(Place).where(Place.id.in_(place_ids), Place.level == "community", ~going)
     return query.order_by(Place.code)

@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, String, and_, cast, func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.queries import select_year_ids
 from micro_projects.db.query_cache import get_alias
 from micro_projects.deliberation.council.sessions.models import AgendaItem
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
@@ -192,6 +193,7 @@ def within(about: Scope) -> ColumnElement[bool]:
     """Return the SQL condition for the log entries in a bundle's scope and those its checks depend on.
 
     A project's bundle includes the cycle's own entries and all its money entries, because the ledger is shared.
+    Every bundle includes the money entries of the year's other batches, because the budget is shared.
     """
     of_cycle = select(SubjectRow.id).where(SubjectRow.cycle_id == about.cycle_id)
     subjects: ColumnElement[bool] = LogEntry.subject_id.in_(of_cycle)
@@ -205,7 +207,12 @@ def within(about: Scope) -> ColumnElement[bool]:
         LogEntry.subject_id.is_(None),
         or_(LogEntry.path.in_(above), *(LogEntry.kind.like(kind) for kind in ALWAYS)),
     )
-    return or_(subjects, general)
+    of_year = select(SubjectRow.id).where(
+        SubjectRow.cycle_id.in_(select_year_ids(about.cycle_id)),
+        SubjectRow.kind.in_(("cycle", "round", "project")),
+    )
+    money = and_(LogEntry.subject_id.in_(of_year), or_(*(LogEntry.kind.like(kind) for kind in SHARED)))
+    return or_(subjects, money, general)
 
 
 def upto(about: Scope, head: Head) -> ColumnElement[bool]:

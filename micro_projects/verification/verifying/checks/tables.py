@@ -32,6 +32,7 @@ from micro_projects.verification.verifying.report import (
     fault,
     report_unchecked,
 )
+from micro_projects.verification.verifying.scope import is_other_batch
 
 FOLDER = "data/"
 PROGRAMS = ("check.html", "verifier/")
@@ -133,7 +134,7 @@ def _dataset(case: Case, given: Mapping[str, bytes]) -> Dataset | None:
             _disclosure(entry, parts)
             for log in case.logs.values()
             for entry, parts in log.told
-            if entry.subject
+            if entry.subject and not is_other_batch(of, entry.kind, entry.subject)
         ]
         titles = _titles(given)
         told = [_called(one, titles.get(one.about, "")) for one in told]

@@ -21,6 +21,7 @@ from micro_projects.verification.verifying.readable.facts import (
     render_table,
 )
 from micro_projects.verification.verifying.readable.vocabulary import load_vocabulary
+from micro_projects.verification.verifying.scope import is_other_batch
 
 TEMPLATE = Path(__file__).with_name("page.html")
 _REVISION = re.compile(rb'<meta name="page-revision" content="([1-9][0-9]{0,5})">')
@@ -77,8 +78,11 @@ def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
     vocabulary = load_vocabulary(revision)
     project = "" if "/" in scope else scope
     every = [_read_form(log.code, form) for log in logs for form in log.forms]
-    history = [one for one in every if _is_history(one, project)]
-    background = [one for one in every if not _is_history(one, project)]
+    own = [one for one in every if not is_other_batch(scope, one.kind, one.subject)]
+    history = [one for one in own if _is_history(one, project)]
+    background = [
+        one for one in every if is_other_batch(scope, one.kind, one.subject) or not _is_history(one, project)
+    ]
     place, _, slug = scope.partition("/")
     year, _, batch = slug.partition("B")
     period = f"{year}年第{batch}批" if batch else f"{year}年"
@@ -90,7 +94,7 @@ def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
         count=len(history),
         history="\n".join(_render_step(one, vocabulary) for one in history),
         notices=_render_notices(every, vocabulary),
-        postings=_render_postings(every, vocabulary),
+        postings=_render_postings(own, vocabulary),
         objections=_render_objections(every),
         redactions=_render_list([one for one in every if one.kind == "redaction"])
         or "<p>没有遮盖的内容。</p>",

@@ -1,0 +1,57 @@
+"""Taking a proposal from the project pool into a batch (P2). `proposal.actions.submit` puts it there."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from micro_projects.cycles.models import Cycle
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, Refused, require
+from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals.proposal import actions, notifications, queries, rules
+from micro_projects.proposals.proposal.machine import MACHINE
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.moving import transition_proposal
+from micro_projects.web.access import permit
+
+ADMITTED = N_("您的提案《%(title)s》已进入%(year)d年第%(batch)d批，新编号%(code)s。附议已够，等待初审。")
+ADMITTED_SHORT = N_(
+    "您的提案《%(title)s》已进入%(year)d年第%(batch)d批，新编号%(code)s。还差%(lacking)d人附议，%(until)s截止。"
+)
+PASSED_OVER = N_(
+    "您的提案《%(title)s》超出了%(year)d年第%(batch)d批的金额上限或每人件数，留在项目库等下一批；也可以撤回，改好再提。"
+)
+
+
+def admit_proposal(by: Actor, proposal: Proposal, cycle: Cycle, now: datetime) -> None:
+    """Move a pooled proposal into a batch with its support, comments and photos.
+
+    If the batch's cost cap or limit per resident excludes it, it stays in the pool and its author is notified.
+    """
+    permit(by, "proposal.admit", proposal.place_id, proposal.path)
+    MACHINE.target(proposal.state, "admit")
+    author, pack = [proposal.author_id], cycle.pack
+    facts: dict[str, object] = {"year": cycle.year, "batch": cycle.batch}
+    try:
+        actions.require_within_cap(cycle, proposal)
+        require(
+            queries.submitted_by(proposal.author_id, cycle.id) < pack.proposals_per_resident,
+            rules.LIMIT_REACHED,
+            most=pack.proposals_per_resident,
+        )
+    except Refused:
+        notifications.send(author, PASSED_OVER, proposal, now, **facts)
+        return
+
+    pool_code = proposal.code
+    actions.move_to_cycle(proposal, cycle)
+    actions.give_number(proposal, cycle, queries.next_number(cycle.id), now)
+    transition_proposal(proposal, "admit", by=by, at=now, code=proposal.code, pool_code=pool_code)
+    proposal_hooks.proposal_renumbered.emit(proposal, pool_code, now)
+    if (lacking := pack.seconders - proposal.seconds) > 0:
+        facts |= {"lacking": lacking, "until": queries.seconding_until(cycle)}
+    else:
+        transition_proposal(proposal, "second", by=by, at=now, seconds=proposal.seconds)
+    notifications.send(
+        author, ADMITTED_SHORT if lacking > 0 else ADMITTED, proposal, now, code=proposal.code, **facts
+    )

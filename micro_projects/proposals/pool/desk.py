@@ -1,0 +1,29 @@
+"""The moderator's task to open a batch for the proposals in the project pool."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.pool import queries
+from micro_projects.web.formatting import ZONE
+
+OPEN_BATCH = N_("项目库里有%(count)d件提案在等：开启下一批")
+
+
+def list_tasks(actor: Actor, now: datetime) -> list[DeskItem]:
+    """Return a task for each of the moderator's communities where proposals wait and no batch is coming."""
+    place_ids = [one.place_id for one in actor.holdings if one.role == "moderator"]
+    tasks = []
+    for place, year, count in queries.count_without_batch(place_ids, now) if place_ids else ():
+        if year < now.astimezone(ZONE).year:
+            tasks.append(DeskItem(OPEN_BATCH, "cycles.plan", {"place": place}, facts={"count": count}))
+        else:
+            tasks.append(
+                DeskItem(
+                    OPEN_BATCH, "cycles.next_batch", {"place": place, "year": year}, facts={"count": count}
+                )
+            )
+    return tasks

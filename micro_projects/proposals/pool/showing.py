@@ -1,0 +1,32 @@
+"""The sentence that says which batch will take a pooled proposal."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from flask_babel import gettext as _
+
+from micro_projects.proposals.pool import queries
+from micro_projects.web.formatting import day, last_minute
+
+
+def describe_next_batch(place_id: int, now: datetime, proposal_id: int = 0) -> str:
+    """Say which batch will next take proposals, or this proposal, from a community's pool, and when."""
+    found = queries.find_next_batch(place_id, now, proposal_id)
+    if found is None:
+        year, batch = queries.predict_next_batch(place_id, now)
+        return str(_("预计由%(year)d年第%(batch)d批办理，日期还没有定。", year=year, batch=batch))
+    cycle, window = found
+    assert window.ends_at is not None
+    name = {"year": cycle.year, "batch": cycle.batch}
+    if cycle.state != "open":
+        return str(
+            _(
+                "预计由%(year)d年第%(batch)d批办理，这一批正在筹备，最早%(day)s开始。",
+                day=day(window.starts_at),
+                **name,
+            )
+        )
+    return str(
+        _("由%(year)d年第%(batch)d批办理，这一批征集到%(end)s为止。", end=last_minute(window.ends_at), **name)
+    )

@@ -1,0 +1,53 @@
+"""The public project pool, and the URL for proposing at any time of year."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import redirect, render_template, request, url_for
+
+from micro_projects.community.places import queries as places
+from micro_projects.cycles import queries as cycles
+from micro_projects.proposals.blueprint import bp
+from micro_projects.proposals.pool import queries
+from micro_projects.proposals.pool.showing import describe_next_batch
+from micro_projects.web import paging
+from micro_projects.web.access import allow
+from micro_projects.web.context import now
+
+
+@bp.get("/c/<place>/pool")
+@allow("proposal.read")
+def pool(place: str) -> Any:
+    """List the proposals that wait for the next batch."""
+    community = places.community(place)
+    rows = queries.list_pooled(community.id, paging.after_id(), paging.SIZE + 1)
+    return render_template(
+        "proposals/pool.html",
+        place=community,
+        cycle=cycles.binding(community.id),
+        page=paging.page(rows, lambda proposal: proposal.pool_number),
+        is_later_page=bool(paging.after_id()),
+        next_batch=describe_next_batch(community.id, now()),
+    )
+
+
+@bp.get("/c/<place>/propose")
+@allow("proposal.read")
+def propose(place: str) -> Any:
+    """Redirect to the proposal form or, before the community's first cycle, to the page that explains why not."""
+    cycle = cycles.asking(places.community(place).id, now())
+    if cycle is None or cycle.pack_hash is None:
+        return redirect(url_for("proposals.pool", place=place), 303)
+    return redirect(url_for("proposals.new", **cycle.url_args), 303)
+
+
+@bp.before_app_request
+def redirect_pool_code() -> Any:
+    """Keep shared links and open forms working after a batch has renumbered a pooled proposal."""
+    arguments = request.view_args or {}
+    code = str(arguments.get("code", ""))
+    current = queries.find_current_code(code)
+    if current is None or current == code or request.endpoint is None:
+        return None
+    return redirect(url_for(request.endpoint, **{**arguments, "code": current}), 308)
