@@ -40,7 +40,7 @@ class Year(NamedTuple):
 
 
 def open_year(place_id: int, now: datetime) -> Year | None:
-    """Return the community's open cycle, preferring one that is collecting proposals, or None."""
+    """Return the community's latest opened cycle, preferring one that is collecting proposals, or None."""
     row = db.session.execute(*_open_year(place_id, now)).first()
     return Year(row[0], row[1]) if row else None
 
@@ -52,7 +52,7 @@ def _open_year(place_id: int, now: datetime) -> Select[Cycle, Phase]:
         select(Cycle, Phase)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
-        .where(SubjectRow.place_id == place_id, Cycle.state == "open")
+        .where(SubjectRow.place_id == place_id, Cycle.pack_hash.is_not(None))
         .order_by(asks(now).desc(), Cycle.ordinal.desc())
         .limit(1)
     )
@@ -71,7 +71,7 @@ def proposals(entry: RollEntry) -> Sequence[Proposal]:
         .where(
             or_(
                 and_(Proposal.state == "submitted", or_(own, ~seconded)),
-                and_(own, Proposal.state == "draft"),
+                and_(own, Proposal.state.in_(("draft", "pooled"))),
                 and_(own, Proposal.number.is_not(None), or_(this_year, Proposal.state == "lapsed")),
             )
         )

@@ -147,8 +147,8 @@ def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
         yield Group(_("提过的提案：看进展，申诉、修改、撤回"), own)
     in_time = window.starts_at <= now and (window.ends_at is None or now < window.ends_at)
     new = url_for("proposals.new", place=place.code, year=cycle.slug, resident=who.entry.code)
-    proposing = [Way(_("提交一个提案"), new, until=window.ends_at)] if in_time else []
-    yield Group(_("提案"), [*proposing, *drafts], _("征集时间之外，不能提新的提案。"))
+    proposing = [Way(_("提交一个提案"), new, until=window.ends_at if in_time else None)]
+    yield Group(_("提案"), [*proposing, *drafts])
     yield Group(
         _("附议"),
         [

@@ -13,5 +13,6 @@ BINDINGS = (
     disclosure_hooks.redaction_changed.bind(indexing.withheld),
     neighbourhood_hooks.list_published.bind(indexing.list_published),
     proposal_hooks.proposal_text_changed.bind(indexing.proposal_written),
+    proposal_hooks.proposal_renumbered.bind(indexing.renumber_proposal),
     project_hooks.project_funded.bind(indexing.project_funded),
 )

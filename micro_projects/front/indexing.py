@@ -74,6 +74,13 @@ def proposal_written(proposal: Proposal, words: ProposalVersion, now: datetime) 
     _put_proposal(proposal, redact_version(words), now)
 
 
+def renumber_proposal(proposal: Proposal, old_code: str, now: datetime) -> None:
+    """Index a proposal under its new code instead of the old one."""
+    if row := search_queries.entry("proposal", old_code):
+        row.code = proposal.code
+    proposal_written(proposal, proposals.version(proposal.id, proposal.version), now)
+
+
 def _put_proposal(proposal: Proposal, text: Text, now: datetime) -> None:
     """Index a proposal under the given (already redacted) title and text."""
     body = "\n".join(line.value for line in text.shown())

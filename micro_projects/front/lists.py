@@ -38,6 +38,7 @@ def _ways(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[Way]]]:
             _("提案"),
             [
                 (_("全部提案"), "proposals.listing", year),
+                (_("项目库"), "proposals.pool", of),
                 (_("列入投票还差什么"), "proposals.cycle_conditions", year),
             ],
         ),

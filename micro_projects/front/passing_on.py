@@ -52,7 +52,7 @@ def _proposal(code: str, now: datetime) -> PassedOn:
     """Build the shareable summary of a proposal. Raises `Refused` if it has not been submitted."""
     sheet = proposal_pages.load_proposal_page(code)
     one = sheet.proposal
-    require(one.number is not None, proposal_rules.NO_PROPOSAL)
+    require(one.is_public, proposal_rules.NO_PROPOSAL)
     until, life = proposal_showing.deadline(sheet), proposal_showing.life(one)
     held = proposal_showing.held_sentence(sheet, holds.of_subject(one.id))
     said = held or proposal_showing.first_sentence(sheet, until, now, life)

@@ -39,3 +39,9 @@ def slug_to_ordinal(slug: Slug) -> int:
 def ordinal_to_slug(ordinal: int) -> Slug:
     """Reverse `slug_to_ordinal`."""
     return make_slug(*divmod(ordinal, PER_YEAR))
+
+
+def find_batch(code: str) -> int:
+    """Return the batch named in a code such as ``FT-LH-2026B2-001`` or a bundle's scope such as ``FT-LH/2026B2``."""
+    found = re.search(f"[-/]({LATER_BATCH})(?:-|$)", code)
+    return split_slug(found[1])[1] if found else 1

@@ -24,6 +24,7 @@ ACTS = {
     "proposal.appeal": on_roll_or("worker"),
     "proposal.readmit": role("moderator"),
     "proposal.disclose": THE_CLOCK,
+    "proposal.admit": THE_CLOCK,
     "proposal.begin": THE_CLOCK,
     "proposal.lapse": THE_CLOCK,
     "proposal.expire": THE_CLOCK,

@@ -18,6 +18,7 @@ from micro_projects.proposals import late
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.photos import actions as photo_actions
 from micro_projects.proposals.photos import queries as photo_queries
+from micro_projects.proposals.pool.showing import describe_next_batch
 from micro_projects.proposals.proposal import actions, page_queries, queries, rules, showing
 from micro_projects.proposals.proposal.forms import AppealForm, DraftForm, PlainForm, SecondForm, fill_from
 from micro_projects.proposals.proposal.models import Proposal
@@ -64,16 +65,13 @@ def submitted_meanwhile() -> Any:
 @bp.get("/c/<place>/<cycle:year>/proposals/new")
 @allow("proposal.draft")
 def new(place: str, year: Slug) -> Any:
-    """Show the form for a new draft, optionally prefilled from an earlier one.
-
-    Refuses once the proposal period is over.
-    """
-    actions.require_time_left(cycles.cycle(place, year), now())
+    """Show the form for a new draft, optionally prefilled from an earlier one."""
+    actions.require_opened(cycles.cycle(place, year))
     form = DraftForm(resident=request.args.get("resident"))
     if again := request.args.get("again"):
         earlier = queries.by_code(again)
         require_author(get_actor(), earlier)
-        require(earlier.number is None, rules.NO_PROPOSAL)
+        require(not earlier.is_public, rules.NO_PROPOSAL)
         fill_from(form, queries.text_of(queries.draft(earlier.id)))
         form.organisation.data, form.survey_answers.data = earlier.organisation, earlier.survey_answers
     return _draft_page(form, place, year)
@@ -84,8 +82,6 @@ def new(place: str, year: Slug) -> Any:
 def new_post(place: str, year: Slug) -> Any:
     """Create a draft, then redirect to it or, with the "next" button, to the submission page."""
     form, cycle = DraftForm(), cycles.cycle(place, year)
-    if late.over(cycle, now()):
-        return late.page(form.words(), cycle, now())
     if form.prices.data:
         return _draft_page(form, place, year, told=_prices(form, cycle.path))
     if not form.sound():
@@ -147,7 +143,7 @@ def _draft_page(form: Any, place: str, year: Slug, extra: Any = (), told: Any = 
         form=form,
         place=community,
         cycle=cycle,
-        window=cycles.phases(cycle.id)["proposing"],
+        next_batch=describe_next_batch(cycle.place_id, now()),
         worker=is_worker(get_actor(), cycle.path),
         listed=get_actor().roll_entry(cycle.place_id) is not None,
         extra=list(extra),
@@ -206,7 +202,7 @@ def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), told: Any =
         form=form,
         place=sheet.place,
         cycle=sheet.cycle,
-        window=cycles.phases(sheet.cycle.id)["proposing"],
+        next_batch=describe_next_batch(sheet.place.id, now()),
         worker=False,
         listed=True,
         extra=list(extra),
@@ -248,7 +244,7 @@ def submit(code: str) -> Any:
         """Submit the draft unless its text changed since the preview."""
         if proposal.state == "draft":
             require_unchanged(queries.draft(proposal.id).words.hash().hex())
-        actions.submit(get_actor(), proposal, at)
+        actions.submit(get_actor(), proposal, at, may_wait=True)
 
     return handle_form(
         None, do, page, lambda _: url_for("proposals.receipt", code=proposal.code), within=begin_write
@@ -284,6 +280,9 @@ def receipt(code: str) -> Any:
     sheet = page_queries.load_proposal_page(code)
     require_author(get_actor(), sheet.proposal)
     require(sheet.version is not None, rules.NO_PROPOSAL)
+    if sheet.proposal.number is None:
+        status = showing.first_sentence(sheet, None, now())
+        return render_template("proposals/pool_receipt.html", sheet=sheet, p=sheet.proposal, status=status)
     until = queries.seconding_until(sheet.cycle)
     return render_template("proposals/receipt.html", sheet=sheet, p=sheet.proposal, until=until, **WORDS)
 

@@ -23,6 +23,7 @@ from micro_projects.proposals import due_queries, told_queries
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rules import CONDITIONS as CONDITION_NAMES
+from micro_projects.proposals.pool.rules import compute_draft_expiry
 from micro_projects.proposals.proposal import lost_days, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, Screening, ScreeningAppeal
 from micro_projects.proposals.proposal.page_queries import apart_from
@@ -137,7 +138,7 @@ def _theirs(actor: Actor) -> Subquery:
     return (
         select(Proposal.id, SubjectRow.cycle_id, turn.label("turn"))
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(Proposal.id.in_(found), is_open)
+        .where(Proposal.id.in_(found), is_open | (Proposal.state == "draft"))
         .subquery()
     )
 
@@ -188,6 +189,8 @@ def _own(
 ) -> list[DeskItem]:
     """Return the author's task for a proposal, if any: finish the draft, appeal or amend the text."""
     if proposal.state == "draft":
+        if ends_at is not None and ends_at <= now:
+            ends_at = compute_draft_expiry(ends_at, proposal.state_since)
         return [_item(FINISH, "proposals.edit", proposal, ends_at)]
     if proposal.state == "screened_out":
         may_appeal = appeal is None and (ends_at is None or now < ends_at)

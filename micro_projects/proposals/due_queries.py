@@ -58,6 +58,17 @@ def past_window(states: Sequence[str], now: datetime) -> list[Waiting]:
     return [Waiting(row[0], row[1], row[2]) for row in db.session.execute(query) if row[1]]
 
 
+def list_drafts_before(limit: datetime) -> list[tuple[int, datetime, datetime]]:
+    """Return (id, cut-off of its cycle, time created) for the drafts where both are no later than `limit`."""
+    query = (
+        select(Proposal.id, Phase.ends_at, Proposal.state_since)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .join(Phase, (Phase.cycle_id == SubjectRow.cycle_id) & (Phase.name == "proposing"))
+        .where(Proposal.state == "draft", Proposal.state_since <= limit, Phase.ends_at <= limit)
+    )
+    return [(row[0], _later(row[1]), row[2]) for row in db.session.execute(query.order_by(Proposal.id))]
+
+
 def short_of_seconds(now: datetime) -> list[tuple[Cycle, datetime]]:
     """Return (cycle, end of proposal period) for ended periods that still have proposals seeking seconds."""
     query = select_closed_windows(now).join(Cycle, Cycle.id == Phase.cycle_id)
@@ -227,7 +238,7 @@ def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
     """
     of_cycle = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id)
     of_cycle = of_cycle.where(SubjectRow.cycle_id == Phase.cycle_id).correlate(Phase)
-    pending = of_cycle.where(Proposal.state.in_(("draft", "submitted", "seconded"))).exists()
+    pending = of_cycle.where(Proposal.state.in_(("submitted", "seconded"))).exists()
     last = (
         select(func.max(Proposal.state_since))
         .join(SubjectRow, SubjectRow.id == Proposal.id)

@@ -23,6 +23,7 @@ from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.listing import queries as listed
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
+from micro_projects.proposals.pool import desk as pool_desk
 from micro_projects.proposals.proposal import (
     actions,
     author_queries,
@@ -195,7 +196,7 @@ def cycle_ending(cycle: Cycle, by: Actor, now: datetime) -> bool:
     """Lapse one batch of an ending cycle's leftover proposals if there are too many for one transaction; return
     whether it did.
     """
-    left = queries.of_cycle(cycle.id, ("draft", *rules.BEFORE_BALLOT))
+    left = queries.of_cycle(cycle.id, rules.BEFORE_BALLOT)
     some = left[:LAPSE_AT_ONCE] if len(left) > LAPSE_AT_ONCE else []
     for proposal in some:
         actions.lapse(by, proposal, now)
@@ -204,7 +205,7 @@ def cycle_ending(cycle: Cycle, by: Actor, now: datetime) -> bool:
 
 def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Lapse the ended cycle's proposals that never reached the ballot."""
-    for proposal in queries.of_cycle(cycle.id, ("draft", *rules.BEFORE_BALLOT)):
+    for proposal in queries.of_cycle(cycle.id, rules.BEFORE_BALLOT):
         actions.lapse(by, proposal, now)
 
 
@@ -236,6 +237,7 @@ BINDINGS = (
     ),
     cycle_hooks.select_rule_pack_released.bind(postponing.pack_passed),
     web_hooks.list_desk_items.bind("proposals", desk_queries.desk),
+    web_hooks.list_desk_items.bind("proposals.pool", pool_desk.list_tasks),
     disclosure_hooks.notice_posted.bind(disclosure_actions.note_texts),
     disclosure_hooks.notice_released.bind("proposal", gate_opened),
     disclosure_hooks.notice_released.bind("cycle", postponing.gate_opened),

@@ -110,6 +110,11 @@ def get_urgent_budget(cycle_id: int, /) -> Money:
 
 
 @Event
+def proposal_renumbered(proposal: Proposal, old_code: str, now: datetime, /) -> None:
+    """A proposal left the project pool and got a code in its batch."""
+
+
+@Event
 def proposal_text_changed(proposal: Proposal, version: ProposalVersion, now: datetime, /) -> None:
     """A new version of a proposal's text took effect."""
 

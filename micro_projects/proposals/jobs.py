@@ -14,6 +14,8 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals import due_queries, postponing, told_queries
 from micro_projects.proposals.conditions import reminding
+from micro_projects.proposals.pool import jobs as pool_jobs
+from micro_projects.proposals.pool.rules import DRAFT_LIFE, compute_draft_expiry
 from micro_projects.proposals.proposal import actions, disclosure_actions, lost_days, queries, rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun
 from micro_projects.proposals.screening import appeal_jobs, decision_actions, overdue_actions
@@ -21,16 +23,20 @@ from micro_projects.proposals.versions import rerun_actions
 
 
 def stale_drafts(now: datetime) -> Iterator[Due]:
-    """Yield a job item for each draft whose proposal period has ended (P2)."""
-    for waiting in due_queries.past_window(("draft",), now):
-        yield Due(str(waiting.id), waiting.since)
+    """Yield a job item for each expired draft (P2)."""
+    for proposal_id, cut_off, created_at in due_queries.list_drafts_before(now - DRAFT_LIFE):
+        yield Due(str(proposal_id), compute_draft_expiry(cut_off, created_at))
 
 
 def lapse_draft(due: Due, now: datetime) -> None:
     """Lapse the expired draft named by `due`."""
     proposal = queries.by_id(int(due.key))
     window = cycles.phases(queries.cycle_of(proposal).id)["proposing"]
-    require_due(proposal.state == "draft" and window.ends_at == due.due_at)
+    require_due(
+        proposal.state == "draft"
+        and window.ends_at
+        and compute_draft_expiry(window.ends_at, proposal.state_since) <= now
+    )
     actions.lapse(CLOCK_ACTOR, proposal, now)
 
 
@@ -202,6 +208,7 @@ def refusal_stands(due: Due, now: datetime) -> None:
 
 JOBS = (
     postponing.JOB,
+    *pool_jobs.JOBS,
     Job("proposal.lapse_draft", stale_drafts, lapse_draft, among=Proposal.state == "draft"),
     Job(
         "proposal.fail_seconding",

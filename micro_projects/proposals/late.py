@@ -1,4 +1,4 @@
-"""Handling of drafts after the proposal period has closed."""
+"""Handling of expired drafts."""
 
 from __future__ import annotations
 
@@ -9,9 +9,7 @@ from flask_babel import gettext as _
 
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.rules import window_open
 from micro_projects.kernel.batch import Slug
-from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.text_fields import SAID, Text
 
@@ -24,8 +22,7 @@ def over(cycle: Cycle, now: datetime) -> bool:
 
 def unsent(proposal: Proposal, now: datetime) -> bool:
     """Return whether the proposal is a draft that can no longer be submitted."""
-    ended = proposal.number is None and proposal.state in ("draft", "lapsed")
-    return ended and over(queries.cycle_of(proposal), now)
+    return proposal.state == "lapsed" and not proposal.is_public
 
 
 def leave(proposal: Proposal, now: datetime) -> None:
@@ -35,10 +32,8 @@ def leave(proposal: Proposal, now: datetime) -> None:
 
 
 def again(proposal: Proposal, year: Slug, now: datetime) -> Cycle | None:
-    """Return the community's next cycle after `year` if it accepts proposals now, otherwise None."""
-    following = page_queries.next_cycle(proposal.place_id, year)
-    window = cycles.phases(following.id)["proposing"] if following else None
-    return following if window and window_open(window.starts_at, window.ends_at, now) else None
+    """Return the cycle in which the text of an expired draft can be used again."""
+    return cycles.asking(proposal.place_id, now)
 
 
 def page(words: Text, cycle: Cycle, now: datetime, kept: Proposal | None = None) -> tuple[str, int]:
@@ -46,17 +41,13 @@ def page(words: Text, cycle: Cycle, now: datetime, kept: Proposal | None = None)
 
     `kept` is the stored draft, if any.
     """
-    following = page_queries.next_cycle(cycle.place_id, cycle.slug)
     said = [(_(about.label), getattr(words, name)) for name, about in SAID.items()]
     if words.estimate:
         said.append((_("估算"), str(words.estimate)))
     html = render_template(
         "proposals/late.html",
-        window=cycles.phases(cycle.id)["proposing"],
-        following=following,
-        opens=cycles.phases(following.id)["proposing"].starts_at if following else None,
+        cycle=cycle,
         kept=kept,
         words="\n\n".join(f"{label}\n{value}" for label, value in said if value),
-        at=now,
     )
     return html, 409

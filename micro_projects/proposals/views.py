@@ -140,7 +140,7 @@ def proposal(code: str) -> Any:
     sheet = page_queries.load_proposal_page(code, place_entry, judge_id)
     p = sheet.proposal
     reader = actor is not None and (p.author_id == actor.person_id or is_worker(actor, p.path))
-    require(p.number is not None or reader, rules.NO_PROPOSAL)
+    require(p.is_public or reader, rules.NO_PROPOSAL)
     until = showing.deadline(sheet)
     open_acts = showing.open_acts(sheet, actor, until, at)
     life = showing.life(p)

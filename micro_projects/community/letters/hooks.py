@@ -58,7 +58,7 @@ def moved(proposal: Any, act: str, now: datetime) -> None:
 
 def follow_part(proposal: Any, actor: Actor | None, now: datetime) -> str:
     """Render the follow button for a proposal's page; empty for anonymous users and drafts."""
-    if actor is None or actor.person_id is None or proposal.number is None:
+    if actor is None or actor.person_id is None or not proposal.is_public:
         return Markup()
     following = queries.follows(actor.id, proposal.id)
     return Markup(  # nosec B704 - a template of ours, escaped there

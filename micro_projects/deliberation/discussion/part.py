@@ -25,7 +25,7 @@ _WITH_CONDITIONS = (*condition_rules.OPEN, "on_ballot")
 
 def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     """Render the discussion section of a proposal's page; empty if the proposal never reached discussion."""
-    if proposal.number is None or proposal.state in (*_QUIET, *_URGENT):
+    if not proposal.is_public or proposal.state in (*_QUIET, *_URGENT):
         return Markup("")
     own = actor is not None and (actor.person_id == proposal.author_id or is_worker(actor, proposal.path))
     speaking = rules.may_speak(proposal.state)

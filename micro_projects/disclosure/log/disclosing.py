@@ -19,6 +19,7 @@ from sqlalchemy.orm import attributes
 from sqlalchemy.sql.dml import ReturningUpdate
 
 from micro_projects.community.places.models import Place
+from micro_projects.cycles.labels import name_batch
 from micro_projects.db import bulk
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure import hookspecs as disclosure_hooks
@@ -29,6 +30,7 @@ from micro_projects.disclosure.periods import lateness
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
+from micro_projects.kernel.batch import find_batch
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.tlog import merkle
@@ -97,6 +99,14 @@ def disclose(
     disclosure_kinds[kind]  # raises for an unregistered kind, which is a programming error
     if kind.endswith(lateness.KINDS):
         sentence = lateness.with_outage(sentence, _outage_before(at))
+    if (
+        code
+        and "year" in sentence.facts
+        and "batch" not in sentence.facts
+        and ref
+        and ref.kind in ("cycle", "round")
+    ):
+        sentence = name_batch(find_batch(code), sentence)  # it names the year, but concerns one batch
     one = preview.WouldPublish(
         kind,
         sentence,

@@ -176,7 +176,7 @@ def propose(by: Actor, need: Need, now: datetime) -> Proposal:
     behalf = _speaks_for(by, need)
     NEED.target(need.state, "propose")
     cycle = require_found(cycles.asking(need.place_id, now), rules.NO_CYCLE)
-    proposal_actions.require_time_left(cycle, now)
+    proposal_actions.require_opened(cycle)
     entry = require_found(entry_of(need.person_id, need.place_id), rules.LEFT_THE_ROLL)
     made = proposal_actions.draft(by, cycle, _text(need), now, entry=entry if behalf else None)
     need.proposal_id = made.id

@@ -36,7 +36,7 @@ def line(matter: Matter) -> list[dict[str, Any]]:
     if not before:
         return []  # the project page has its own timeline
     proposal = proposals.by_id(proposal_id)
-    return [*before, *([] if proposal.number is None else _proposed(proposal)), *after]
+    return [*before, *([] if not proposal.is_public else _proposed(proposal)), *after]
 
 
 def _proposal_of(matter: Matter) -> int | None:

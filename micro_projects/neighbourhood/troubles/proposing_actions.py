@@ -65,7 +65,7 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
     permit(by, "matter.propose", matter.place_id, matter.path)
     MACHINE.target(matter.state, "propose")
     cycle = require_found(cycles.asking(matter.place_id, now), rules.NO_CYCLE)
-    proposal_actions.require_time_left(cycle, now)
+    proposal_actions.require_opened(cycle)
     entry = None
     if by.roll_entry(matter.place_id) is None and is_worker(by, matter.home):
         require(page_queries.knows_reporter(by.id, matter), rules.NOT_AT_COUNTER)

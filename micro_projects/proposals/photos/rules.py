@@ -5,7 +5,7 @@ from __future__ import annotations
 from micro_projects.kernel.refusal import N_, Refusal
 
 MOST = 6
-STATES = ("draft", "submitted", "seconded", "screened_in", "deliberating", "advanced", "deferred")
+STATES = ("draft", "pooled", "submitted", "seconded", "screened_in", "deliberating", "advanced", "deferred")
 """States in which photos can change: until the ballot is frozen."""
 TOO_MANY = Refusal("too_many_photos", N_("最多上传 %(most)d 张照片。"), N_("请先删除一张，再上传新的。"), 422)
 TOO_LATE = Refusal(

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from micro_projects.kernel.refusal import N_, Refusal
 
-BY_AUTHOR = ("draft", "submitted")
+BY_AUTHOR = ("draft", "pooled", "submitted")
 STATES = (*BY_AUTHOR, "seconded", "screened_in", "deliberating", "advanced", "deferred")
 """States in which a worker can set the position; the author can only in `BY_AUTHOR`."""
 

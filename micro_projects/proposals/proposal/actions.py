@@ -24,6 +24,8 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.photos.actions import add_photo, publish_photos
 from micro_projects.proposals.points.actions import carry_point
+from micro_projects.proposals.pool import queries as pool_queries
+from micro_projects.proposals.pool import rules as pool_rules
 from micro_projects.proposals.proposal import notifications, queries, rules, seconding_queries
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft, ProposalVersion, Second
@@ -55,7 +57,7 @@ def draft(
     (P1).
     """
     permit(by, "proposal.draft", cycle.place_id, cycle.path)
-    require(cycle.state == "open", rules.CYCLE_CLOSED)
+    require_opened(cycle)
     author = _author(by, cycle, entry)
     require(queries.drafts_of(author, cycle.id) < rules.DRAFTS, rules.TOO_MANY_DRAFTS, most=rules.DRAFTS)
     proposal = new_row(by, cycle, author, words, now)
@@ -99,13 +101,20 @@ def show_similar(by: Actor, proposal: Proposal, now: datetime) -> None:
     journal.write_audit_entry(by, "proposal.show_similar", proposal.ref, now, on_behalf_of=behalf)
 
 
-def submit(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """Validate and submit a draft, assigning its number and freezing version 1 (P2)."""
+def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = False) -> None:
+    """Validate and submit a draft, assigning its number and freezing version 1 (P2).
+
+    Outside its cycle's proposal period it is refused. With `may_wait` it then joins another batch that is accepting
+    proposals, or else the project pool.
+    """
     permit(by, "proposal.submit", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     cycle = queries.cycle_of(proposal)
     MACHINE.target(proposal.state, "submit")
-    _require_window(cycle, now)
+    batch = pool_queries.find_accepting_batch(cycle, now) if may_wait else cycle
+    if batch is not None:
+        _require_window(batch, now)
+    cycle = batch or cycles.binding(cycle.place_id) or cycle
     require(queries.entry_of(proposal.author_id, cycle.place_id) is not None, rules.NOT_LISTED)
     row = queries.draft(proposal.id)
     words = queries.text_of(row)
@@ -116,14 +125,27 @@ def submit(by: Actor, proposal: Proposal, now: datetime) -> None:
     require(not missing, rules.SURVEY_NEEDED, least=rules.SURVEY_ANSWERS)
     require(proposal.similar_shown_at is not None, rules.SIMILAR_NOT_SHOWN)
     draft_code = proposal.code
-    _number(proposal, cycle, now)
+    move_to_cycle(proposal, cycle)
+    if batch is not None:
+        _number(proposal, cycle, now)
+    else:
+        _number_in_pool(proposal, cycle)
     add_version(proposal, words, proposal.author_id, now)
     db.session.delete(row)
     publish_photos(proposal)
     transition_proposal(
-        proposal, "submit", by=by, at=now, on_behalf_of=behalf, code=proposal.code, draft=draft_code
+        proposal,
+        "submit" if batch else "pool",
+        by=by,
+        at=now,
+        on_behalf_of=behalf,
+        code=proposal.code,
+        draft=draft_code,
     )
-    _tell_submitted(proposal, cycle, now)
+    if batch is not None:
+        _tell_submitted(proposal, cycle, now)
+    else:
+        notifications.send([proposal.author_id], notifications.POOLED, proposal, now, code=proposal.code)
 
 
 def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | None = None) -> None:
@@ -163,12 +185,11 @@ def fail_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 
 def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
-    """Withdraw a proposal before it is on the ballot. Logged publicly unless it is a draft."""
+    """Withdraw a proposal before it is on the ballot. Logged publicly once it belongs to a batch."""
     permit(by, "proposal.withdraw", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
-    was_draft = proposal.state == "draft"
     transition_proposal(proposal, "withdraw", by=by, at=now, on_behalf_of=behalf)
-    if not was_draft:
+    if proposal.number is not None:
         disclose_about(
             proposal,
             "proposal.withdrawn",
@@ -181,7 +202,9 @@ def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
 def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
     """Lapse an expired draft, or a proposal that had not reached the ballot when its cycle ended (C3)."""
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
-    told = notifications.UNSENT if proposal.state == "draft" else notifications.LAPSED
+    told = {"draft": notifications.UNSENT, "pooled": notifications.POOL_LAPSED}.get(
+        proposal.state, notifications.LAPSED
+    )
     if queries.may_yet_be_carried(proposal, now):
         told = notifications.LAPSED_DEFERRED
     transition_proposal(proposal, "lapse", by=by, at=now)
@@ -320,12 +343,36 @@ def _number(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
     give_number(proposal, cycle, number, now)
 
 
+def _number_in_pool(proposal: Proposal, cycle: Cycle) -> None:
+    """Give the proposal the pool's next number. Raises `Refused` if the author has too many waiting."""
+    most = cycle.pack.proposals_per_resident
+    require(
+        pool_queries.count_pooled(cycle.place_id, proposal.author_id) < most,
+        pool_rules.LIMIT_REACHED,
+        most=most,
+    )
+    proposal.pool_number = pool_queries.get_next_number(cycle.place_id)
+    proposal.subject.code = pool_rules.make_code(cycle.url_args["place"], proposal.pool_number)
+    db.session.flush()
+
+
+def move_to_cycle(proposal: Proposal, cycle: Cycle) -> None:
+    """Attach a draft or pooled proposal to a cycle."""
+    proposal.subject.cycle_id = cycle.id
+    db.session.flush()  # before it is numbered: a trigger then lists it under its subject's cycle
+
+
 def give_number(proposal: Proposal, cycle: Cycle, number: int, now: datetime) -> None:
     """Give a proposal its number, submission time and public code."""
     community = cycle.code.rpartition("-")[0]
     proposal.number, proposal.submitted_at = number, now
     proposal.subject.code = rules.code(community, cycle.slug, number)
     db.session.flush()
+
+
+def require_opened(cycle: Cycle) -> None:
+    """Raise `Refused` unless the cycle was opened. From then on residents can write proposals at any time."""
+    require(cycle.pack_hash is not None, rules.CYCLE_CLOSED)
 
 
 def require_time_left(cycle: Cycle, now: datetime) -> None:

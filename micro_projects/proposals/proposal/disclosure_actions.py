@@ -63,7 +63,7 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
     """
     permit(by, "proposal.disclose", cycle.place_id, cycle.path)
     require(queries.first_notice(cycle.id, "D1") is None, WRONG_STATE)
-    require(not queries.of_cycle(cycle.id, ("draft", "submitted", "seconded")), WRONG_STATE)
+    require(not queries.of_cycle(cycle.id, ("submitted", "seconded")), WRONG_STATE)
     every = queries.received(cycle.id)
     passed = [p for p in every if p.state == "screened_in"]
     versions = queries.versions([p.id for p in every])

@@ -11,6 +11,8 @@ OFFICE = ".by_office"
 """Suffix of a step key when the sub-district decided in the council's place."""
 STEPS = {
     "proposal.submit": N_("提案已提交"),
+    "proposal.pool": N_("提案进入项目库"),
+    "proposal.admit": N_("从项目库进入批次"),
     "proposal.second": N_("附议人数已够"),
     "proposal.fail_seconding": N_("附议人数不足，未进入初审"),
     "proposal.screen_in": N_("初审通过"),
@@ -71,6 +73,7 @@ TONES = {
     "deferred": "held",
     "refused": "held",
     "reconsidering": "held",
+    "pooled": "running",
     "draft": "waiting",
 }
 """Badge style by state; unlisted states count as ended."""
@@ -101,6 +104,7 @@ GROUPS = {
 
 ANSWERS_NOW = {
     "draft": N_("这是草稿，还没有提交；只有提案人和社区工作者看得到。"),
+    "pooled": N_("在项目库里征集附议：已有%(seconds)d人，需要%(needed)d人。%(next_batch)s"),
     "submitted": N_("正在征集附议：已有%(seconds)d人，需要%(needed)d人，%(until)s截止。"),
     "seconded": N_("附议已够，等待街道初审，%(until)s前办结。"),
     "not_seconded": N_("附议人数不足，本年度没有进入初审。"),
@@ -195,12 +199,13 @@ HELD = {
     "urgent": ("E8", N_("街道按应急立项，但有异议没有办结，暂时不能开工：%(who)s")),
 }
 """By state: the notice kinds whose open objections block a proposal, and the status sentence then."""
-FREE = frozenset({"draft", "submitted", "seconded", "not_seconded", "on_ballot"})
+FREE = frozenset({"draft", "pooled", "submitted", "seconded", "not_seconded", "on_ballot"})
 """States in which no notice can block a proposal."""
 OWED = N_("异议成立，等提案人最迟%(until)s修改文本；改好以后补充公示，在那之前不往下走。")
 OWED_FOR_VOTE = N_("异议成立，等提案人最迟%(until)s修改文本；改好以后重新征求意见，才能再由议事会表决。")
 
-UNSENT = N_("这份草稿没有在%(ends)s以前提交，不再往下办。文字都在下面，只有提案人和社区工作者看得到。")
+UNSENT = N_("这份草稿很久没有提交，已经过期。文字都在下面，只有提案人和社区工作者看得到。")
+POOL_LAPSED = N_("在项目库里等了一年，没有批次办理，已经终止；可以重新提出。")
 SCREENING_LATE = N_("附议已够，等待街道初审。应在%(until)s前办结，已经逾期。")
 APPROVAL_DUE = N_("已经入选，决议公开期满，等待街道审定，%(until)s前办结。")
 APPROVAL_LATE = N_("已经入选，决议公开期满，等待街道审定。应在%(until)s前办结，已经逾期。")

@@ -37,6 +37,8 @@ BY_OFFICE = STEPPED | {
 """Log messages for when the sub-district decided in the council's place."""
 TOLD_BY = {
     "submit": "notice.D1",
+    "pool": "notice.D1",
+    "admit": "notice.D1",
     "second": "notice.D1",
     "fail_seconding": "notice.D1",
     "screen_in": "notice.D1",
@@ -58,11 +60,19 @@ TOLD_BY = {
     "not_ratify": "session.minutes",
 }
 """Transitions reported by another public entry, with that entry's kind."""
-QUIET = (("draft", "withdraw"), ("draft", "lapse"), ("refused", "lapse"), ("deliberating", "defer"))
+QUIET = (
+    ("draft", "withdraw"),
+    ("draft", "lapse"),
+    ("pooled", "withdraw"),
+    ("pooled", "lapse"),
+    ("refused", "lapse"),
+    ("deliberating", "defer"),
+)
 """(state, transition) pairs with no log entry of their own.
 
-Drafts are private; the last two appear as ``proposal.refused_finally`` and in the minutes. A deferral because the
-vote is ``counted`` is in no minutes, so it is logged.
+Drafts are private, and a pooled proposal enters the log with its batch. The last two appear as
+``proposal.refused_finally`` and in the minutes. A deferral because the vote is ``counted`` is in no minutes, so it
+is logged.
 """
 MINUTED_ELSEWHERE = {
     "not_advance": N_("议事会没有同意提案%(code)s《%(title)s》交付表决。"),

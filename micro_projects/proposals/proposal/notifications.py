@@ -46,7 +46,9 @@ DISTRICT_ASKED = N_("议事会已把提案《%(title)s》提请区里复议，�
 DISTRICT_NOT_ASKED = N_("议事会表决过，不把提案《%(title)s》提请区里复议。")
 REFUSED_FINALLY = N_("提案《%(title)s》终局不予审定。")
 LAPSED = N_("提案《%(title)s》随本年度结束而终止。")
-UNSENT = N_("征集已经截止，您的草稿《%(title)s》没有提交，不再往下办。文字还看得到，下次征集时可以接着用。")
+UNSENT = N_("您的草稿《%(title)s》很久没有提交，已经过期。文字还看得到，随时可以接着用。")
+POOLED = N_("已收到您的提案《%(title)s》，编号%(code)s。它在项目库里等下一批，现在就可以请邻居附议。")
+POOL_LAPSED = N_("您的提案《%(title)s》在项目库里等了一年，没有批次办理，就此终止；还想办的，可以重新提出。")
 DEFERRED = N_("提案《%(title)s》顺延；附议保留，可以带到下一年度。")
 AFTER_COUNT = N_(
     "提案《%(title)s》进入商议时，本年度的表决已经计票，所以顺延；附议保留，下一年度征集时可以带过去。"

@@ -157,7 +157,7 @@ def submitted_from(draft_code: str, person_id: int) -> str | None:
         .join(JournalEntry, JournalEntry.subject_id == SubjectRow.id)
         .where(
             JournalEntry.subject_id.in_(theirs),
-            JournalEntry.act == "proposal.submit",
+            JournalEntry.act.in_(("proposal.submit", "proposal.pool")),
             JournalEntry.facts.contains(f'"draft":"{draft_code}"', autoescape=True),
         )
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from micro_projects.cycles.pack import Pack
 from micro_projects.proposals.proposal.models import Proposal
 
-UNSCREENED = ("draft", "submitted", "seconded")
+UNSCREENED = ("draft", "pooled", "submitted", "seconded")
 
 
 def is_simplified(proposal: Proposal, pack: Pack) -> bool:

@@ -22,6 +22,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.points import rules as point_rules
+from micro_projects.proposals.pool.showing import describe_next_batch
 from micro_projects.proposals.proposal import lost_days, page_queries, queries, rules
 from micro_projects.proposals.proposal.life import (
     AFTER,
@@ -41,6 +42,7 @@ from micro_projects.proposals.proposal.life import (
     OFFICE,
     OWED,
     OWED_FOR_VOTE,
+    POOL_LAPSED,
     SCREENING_LATE,
     STEPS,
     UNSENT,
@@ -160,7 +162,7 @@ def open_acts(sheet: ProposalPage, actor: Actor | None, until: datetime | None, 
         second=seconding and listed and not own and not sheet.seconded,
         second_for=seconding and worker,
         own=own and author,
-        edit=p.state == "draft" and now < sheet.window_ends and author,
+        edit=p.state == "draft" and author,
         correct=author and p.state in version_rules.STATES,
         photos=author and p.state in photo_rules.STATES,
         point=author and point_rules.in_time(p.state, author=not worker) is None,
@@ -202,7 +204,7 @@ def _may_carry(sheet: ProposalPage, now: datetime) -> bool:
 def unsent(sheet: ProposalPage, now: datetime) -> bool:
     """Return whether the proposal is a draft that was not submitted in time."""
     p = sheet.proposal
-    return p.number is None and p.state in ("draft", "lapsed") and sheet.window_ends <= now
+    return p.state == "lapsed" and not p.is_public
 
 
 def deadline(sheet: ProposalPage) -> datetime | None:
@@ -255,7 +257,7 @@ def first_sentence(
     usual = ANSWERS_NOW[sheet.proposal.state]
     if (there := told(life)) and there["now"] != _(usual):
         return str(there["now"])
-    facts = {
+    facts: dict[str, object] = {
         "seconds": sheet.proposal.seconds,
         "needed": sheet.cycle.pack.seconders,
         "until": until,
@@ -265,6 +267,10 @@ def first_sentence(
     text = _as_resolved(next(filter(None, came), usual), life)
     if unsent(sheet, now):
         text = UNSENT
+    elif sheet.proposal.state == "pooled":
+        facts["next_batch"] = describe_next_batch(sheet.place.id, now, sheet.proposal.id)
+    elif sheet.proposal.state == "lapsed" and sheet.proposal.number is None:
+        text = POOL_LAPSED
     elif sheet.proposal.state == "seconded" and until is not None and until <= now:
         text = SCREENING_LATE
     elif sheet.proposal.state == "selected" and until is not None:

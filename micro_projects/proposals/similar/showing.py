@@ -41,7 +41,7 @@ def _line(one: Similar, me: Actor) -> Line:
     told = f"{_('%(year)s年', year=one.year)} · {_(OF_ANY_CYCLE[one.state])}"
     if one.author_id == me.person_id:
         return Line(one.title, url, told, _("这是您自己提过的。"), _("查看这件提案"), second=False)
-    if one.cycle_open and one.state == "submitted":
+    if one.state == "pooled" or (one.cycle_open and one.state == "submitted"):
         told += " · " + ngettext("%(num)s 人附议", "%(num)s 人附议", one.seconds)
         return Line(
             one.title,

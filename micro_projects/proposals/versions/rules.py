@@ -8,7 +8,7 @@ from difflib import SequenceMatcher
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.proposals.proposal.text_fields import SAID, Text
 
-STATES = ("submitted", "seconded")
+STATES = ("pooled", "submitted", "seconded")
 """The states before screening."""
 MOST = 12
 """Characters per field that may change once the proposal has a second."""

@@ -6,13 +6,14 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import Select, func, or_, select
+from sqlalchemy import Select, func, select
 from sqlalchemy.orm import undefer
 
 from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
-from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.queries import asking
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -155,15 +156,9 @@ def _narrowed(query: Any, kind: str, place_id: int | None) -> Any:
 
 
 def cycle_for(place_id: int, now: datetime) -> Cycle | None:
-    """Return the community's earliest open cycle whose proposing window has not ended, or None."""
-    query = (
-        select(Cycle)
-        .join(SubjectRow, SubjectRow.id == Cycle.id)
-        .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
-        .where(SubjectRow.place_id == place_id, Cycle.state == "open")
-        .where(or_(Phase.ends_at.is_(None), Phase.ends_at > now))
-    )
-    return db.session.scalar(query.order_by(Cycle.ordinal).limit(1))
+    """Return the cycle in which a copied proposal is drafted, or None before the community's first one opens."""
+    cycle = asking(place_id, now)
+    return cycle if cycle is not None and cycle.pack_hash is not None else None
 
 
 class Source(NamedTuple):

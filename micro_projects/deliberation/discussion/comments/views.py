@@ -131,7 +131,7 @@ def _parts(code: str, chosen: str) -> list[tuple[str, str, bool]]:
 def _open_sheet(code: str) -> ProposalPage:
     """Load a proposal's page data; raises `Refused` if the proposal has not been given a number yet."""
     sheet = proposal_pages.load_proposal_page(code)
-    require(sheet.proposal.number is not None, proposal_rules.NO_PROPOSAL)
+    require(sheet.proposal.is_public, proposal_rules.NO_PROPOSAL)
     return sheet
 
 

@@ -268,6 +268,8 @@ WORDS = talking_acts.WORDS | {
     "proposal.urge": N_("街道按应急立项"),
     "proposal.ratify": N_("追认应急立项"),
     "proposal.not_ratify": N_("不追认应急立项"),
+    "proposal.pool": N_("提案进入项目库"),
+    "proposal.admit": N_("从项目库进入批次"),
     "proposal.submit": N_("提交提案"),
     "proposal.support": N_("附议"),
     "proposal.void": N_("投票作废"),
