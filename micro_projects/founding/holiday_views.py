@@ -31,9 +31,10 @@ from micro_projects.web.import_feedback import (
     ImportPreview,
     build_column_questions,
     build_preview,
-    fault,
+    format_faults,
     read_column_choices,
 )
+from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.preview import SEEN, Unseen, publish
 
 MOST_FAULTS = 100
@@ -115,9 +116,9 @@ def bring_calendar() -> Any:
         read = tables.read(tables.read_workbook(data), CALENDAR, said)
         days, faults = calendar_file.read(read.rows)
         faults = sorted([*read.faults, *faults], key=lambda one: one.line)
-        brought = build_preview(read, CALENDAR, said)
+        brought = build_preview(read, CALENDAR, said, faults)
         if faults:
-            return _choosing(faults=[fault(one) for one in faults], asked=brought.asked, token=token), 422
+            return _choosing(faults=format_faults(faults, read.sheet), asked=brought.asked, token=token), 422
         fields = [("token", token), *([("whole", "1")] if whole else [])]
         done = _taken_over(days, whole, fields, brought)
     except Refused as refused:
@@ -127,6 +128,7 @@ def bring_calendar() -> Any:
         ), refused.refusal.status
     if not isinstance(done, str):
         pending_files.drop(token)
+        remember_choices(CALENDAR, said)
     return done
 
 

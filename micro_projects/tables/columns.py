@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import Any
 from unicodedata import normalize
 
+from micro_projects.kernel.text import clean_line
 from micro_projects.tables.workbook import Value
 
 _OTHER_UNITS = (
@@ -24,7 +25,12 @@ _LIMIT = re.compile(
     r"(?:(?<![\dm.])(?!20\d\d\s)\d[\d.]*|[一二两三四五六七八九十])[\s十百千]*[万千]元?"  # zh only
 )
 """Matches an amount such as 5万元, but not a year before the unit or the 2 of m2."""
+_SIMPLIFIED = str.maketrans(
+    "帐帳賬證號碼電話聯絡繫戶網區職務額餘貸對幣別稱單數價機齡屬樓棟時間備註記開結編鎮員",  # zh only
+    "账账账证号码电话联络系户网区职务额余贷对币别称单数价机龄属楼栋时间备注记开结编镇员",  # zh only
+)
 _ASIDE = re.compile(
+    r"\([^()]*\([^()]*\)[^()]*\)|"
     rf"[(\[【〔{{].*?[)\]】〕}}]|/(?:人民币)?{MONEY_UNIT}(?=$|[(\[【])|[\s*＊★·:：、_/\-]"  # zh only
 )
 
@@ -48,6 +54,8 @@ class Kind:
     """Whether a merged cell's value applies to each of its rows (false for amounts)."""
     words: Mapping[Any, str] = field(default_factory=dict)
     """Display labels for parsed values."""
+    looks: Callable[[str], object] | None = None
+    """Whether a cell's text is typical of this type; used to recognise a column under an unknown heading."""
 
 
 class CellError(Exception):
@@ -77,6 +85,8 @@ class Column:
     """Whether the heading must be present and every cell filled."""
     may_be_empty: bool = False
     """For a required column: allow empty cells."""
+    looks: Callable[[str], object] | None = None
+    """Overrides `Kind.looks`."""
 
     @property
     def headings(self) -> tuple[str, ...]:
@@ -95,6 +105,8 @@ class Table:
     """Maximum number of rows."""
     strict: bool = False
     """Whether data under an unknown heading rejects the file instead of adding a note."""
+    warn_about: re.Pattern[str] | None = None
+    """Remarks in unread columns that suggest leaving a row out."""
 
     @cached_property
     def names(self) -> dict[str, tuple[str, int]]:
@@ -144,4 +156,14 @@ def normalize_heading(heading: object) -> str:
     """Return a heading case-folded and without spaces, punctuation, bracketed text or units; "" if it is not text."""
     if not isinstance(heading, str):
         return ""
-    return _ASIDE.sub("", normalize("NFKC", heading)).casefold().replace("帐", "账")  # zh only
+    return _ASIDE.sub("", _fold_characters(heading)).casefold()
+
+
+def fold_heading(heading: str) -> str:
+    """Return a heading case-folded and without spaces, but with its brackets."""
+    return _fold_characters(heading).replace(" ", "").casefold()
+
+
+def _fold_characters(heading: str) -> str:
+    """Return a heading in half-width, simplified and visible characters."""
+    return normalize("NFKC", clean_line(heading)).translate(_SIMPLIFIED)

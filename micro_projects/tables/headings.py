@@ -3,16 +3,27 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.tables.columns import MONEY_UNIT, Table, normalize_heading, other_unit, without_limit
-from micro_projects.tables.workbook import Sheet, Value, Workbook
+from micro_projects.tables import guessing, kinds
+from micro_projects.tables.choices import READ, Choices, Layout, SourceColumn, letter, sign_headings
+from micro_projects.tables.columns import (
+    MONEY_UNIT,
+    Table,
+    fold_heading,
+    normalize_heading,
+    other_unit,
+    without_limit,
+)
+from micro_projects.tables.workbook import TOP_ROWS, Sheet, Value, Workbook
 
-WITHIN = 40
+WITHIN = TOP_ROWS
 """Number of leading rows searched for headings."""
 _NUMBER = re.compile(r"[0-9]{3}")
+_NOT_HEADING = re.compile(r"^[^(（]*[:：]|[0-9]{3}(?![0-9]?年)|^[0-9.]+$")  # zh only
 _MONEY = re.compile(MONEY_UNIT)
 _OWN_UNIT = re.compile("[万元]")  # zh only
 _UNIT_OF_ALL = re.compile(
@@ -26,6 +37,7 @@ _NOT_YUAN = re.compile("万|千元|[(（/:：]分[)）]?$")  # zh only
 _ANOTHER = re.compile(
     "(?:户主|配偶|监护人|(?:紧急)?联[系络]人|家属|父亲|母亲|代理人|房东)(?:信息|情况|资料)?"  # zh only
 )
+_OF_ANOTHER = re.compile(rf"[(（](?!户主){_ANOTHER.pattern}[)）]")  # zh only
 _GROUP = re.compile("本人|居民|[住地]址|信息|情况|资料")  # zh only
 _NAME = re.compile("(?:居民)?姓名|名字")  # zh only
 _PERSONAL = re.compile("姓名|名字|证件|身份|电话|手机|联系方式|性别|年龄")  # zh only
@@ -49,13 +61,22 @@ NO_COLUMN = Refusal(
 NO_HEADINGS = Refusal(
     "no_column",
     N_("文件里找不到列名，缺少：%(missing)s。"),
-    N_("请在数据上面一行写上样表的列名：%(wanted)s。"),
+    N_("请说明哪一列是什么，或者在数据上面一行写上样表的列名：%(wanted)s。"),
     422,
 )
 SEVERAL_SHEETS = Refusal(
     "several_sheets",
     N_("有几个工作表都像要导入的内容：%(sheets)s。"),
-    N_("请只留一个工作表，其他的删掉或者隐藏，再上传。"),
+    N_("请选一个工作表；都要导入的，一次导入一个。"),
+    422,
+)
+NO_SHEET = Refusal(
+    "no_such_sheet", N_("没有选中文件里的工作表。"), N_("请从这些工作表里选：%(sheets)s。"), 422
+)
+WHICH_COLUMN = Refusal(
+    "no_column",
+    N_("不能确定“%(heading)s”是不是“%(column)s”，还没有读取。"),
+    N_("请说明这一列是什么，或者不读这一列。"),
     422,
 )
 
@@ -74,29 +95,203 @@ class Headings:
     written: Mapping[int, str]
     twice: tuple[tuple[int, int], ...] = ()
     """Pairs of column indexes that have the same heading."""
+    chosen: Mapping[int, str] = field(default_factory=dict)
+    """The keys that the user gave to column indexes; "" for an ignored column."""
+    guessed: tuple[str, ...] = ()
+    """The keys in `places` that were guessed."""
+    doubts: Mapping[int, str] = field(default_factory=dict)
+    """Possible keys of the columns that the user must decide about."""
+    choices: Choices = field(default_factory=Choices)
+    layouts: tuple[Layout, ...] = ()
+    """How every sheet of the file was understood."""
 
 
 def find(book: Workbook, table: Table, told: Mapping[str, str]) -> Headings:
-    """Locate the row that has all required headings; `told` maps headings to column keys chosen by the user.
+    """Locate the row that has all required headings; `told` holds the user's choices.
 
-    Raises `Refused` (422) if no sheet or several sheets match.
+    Raises `Refused` (422) if no sheet or several sheets match, or if the user must decide about a column.
     """
-    names = table.names | {normalize_heading(heading): (key, -1) for heading, key in told.items()}
-    required = {column.key for column in table.columns if column.required}
     best: Headings | None = None
     for sheets in book.ways():
-        all_found = [_on(sheet, names, required) for sheet in _named(sheets, table)]
-        whole = [found for found in all_found if found and required <= found.places.keys()]
+        choices = Choices.of(told).recall(sheets)
+        required = {key for key in table.needed if not choices.values.get(key, {}).get("")}
+        located = [locate(sheet, table, choices) for sheet in _named(select_sheets(sheets, choices), table)]
+        whole = [found for found in located if required <= found.places.keys()]
         if len(whole) > 1:
             filled = [found for found in whole if any(any(c != "" for c in r) for r in _below(found))]
             whole = filled or whole[:1]
-        require(len(whole) <= 1, SEVERAL_SHEETS, sheets="、".join(found.sheet.name for found in whole))
+        found = max(whole or located, key=_rank)
+        found = replace(found, layouts=describe_sheets(sheets, found))
+        if len(whole) > 1:
+            raise refuse_several([one.sheet for one in whole], found.layouts)
         if whole:
-            return _with_units(whole[0])
-        for found in all_found:
-            if found and (best is None or len(found.places) > len(best.places)):
-                best = found
+            require_no_doubts(found, table)
+            return found
+        if best is None or _rank(found) > _rank(best):
+            best = found
+    assert best is not None
     raise _missing(table, required, best)
+
+
+def select_sheets(sheets: tuple[Sheet, ...], choices: Choices) -> tuple[Sheet, ...]:
+    """Return the sheets that the user chose, else those not excluded. Raises `Refused` if there are none."""
+    default = "" if any(choices.sheets.values()) else READ
+    selected = tuple(sheet for sheet in sheets if choices.sheets.get(sheet.name, default))
+    layouts = [Layout(sheet.name) for sheet in sheets]
+    require(selected, NO_SHEET, sheets="、".join(sheet.name for sheet in sheets), layouts=layouts)
+    return selected
+
+
+def refuse_several(sheets: Sequence[Sheet], layouts: Sequence[Layout]) -> Refused:
+    """Return the error that asks which of several matching sheets to read."""
+    unread = [Layout(one.sheet, choices=one.choices) for one in layouts]
+    return Refused(SEVERAL_SHEETS, sheets="、".join(sheet.name for sheet in sheets), layouts=unread)
+
+
+def require_no_doubts(found: Headings, table: Table) -> None:
+    """Raise `Refused` if the user must decide about a column."""
+    for place, key in found.doubts.items():
+        heading = found.written.get(place, letter(place))
+        column, known = table.by_key[key].heading, len(found.places)
+        raise Refused(WHICH_COLUMN, heading=heading, column=column, known=known, layouts=found.layouts)
+
+
+def locate(sheet: Sheet, table: Table, choices: Choices) -> Headings:
+    """Return the sheet's likeliest heading row, with its columns matched by choice, name or guess."""
+    required = set(table.needed)
+    known = _on(sheet, table.names, required) if choices.get_heading_row(sheet) is None else None
+    if known and required and required <= known.places.keys():
+        candidates = [known]
+    else:
+        candidates = list_candidates(sheet, table, choices)
+        candidates = [known, *candidates] if known and len(known.places) > 1 else candidates
+    return max((_complete(_with_units(one), table, choices) for one in candidates), key=_rank)
+
+
+def list_candidates(sheet: Sheet, table: Table, choices: Choices) -> list[Headings]:
+    """Return the rows, and pairs of rows, that are shaped like headings; or else the sheet without headings."""
+    counts = {at: sum(1 for cell in sheet.rows[at] if str(cell).strip()) for at in sheet.top_rows}
+    wide = [at for at, count in counts.items() if 2 * count >= max(counts.values())]
+    number = choices.get_heading_row(sheet)
+    if number is None:
+        rows = [at for at in wide if is_like_headings(sheet.rows[at])][:4]
+        # Below rows with ID numbers or amounts, a row of plain words is data or a signature.
+        start = next((at for at in wide if _is_record(sheet.rows[at], max(counts.values()))), None)
+        rows = [at for at in rows if start is None or at < start]
+    else:
+        rows = [number - 1] if number else []
+    found = []
+    for at in rows:
+        two = _two(sheet, at, table.names)
+        if two and _is_second_heading_row(sheet.rows[at], sheet.rows[at + 1]):
+            found.append(two)
+        found.append(_one(sheet, at, table.names))
+    first = next((at for at, count in counts.items() if count > 1), 0)
+    return found or [Headings(sheet, first, first, {}, {})]
+
+
+def is_like_headings(row: Sequence[Value]) -> bool:
+    """Return whether a row has only words: no figures, and no labels with colons."""
+    cells = [cell for cell in row if str(cell).strip()]
+    return bool(cells) and all(isinstance(cell, str) and not _NOT_HEADING.search(cell) for cell in cells)
+
+
+def _is_record(row: Sequence[Value], widest: int) -> bool:
+    """Return whether a row is nearly full and has figures, unlike a title or a line of labels."""
+    cells = [cell for cell in row if str(cell).strip()]
+    labelled = any(re.search(r"\D[:：]", str(cell)) for cell in cells)
+    return 4 * len(cells) > 3 * widest and not labelled and not is_like_headings(cells)
+
+
+def _is_second_heading_row(above: Sequence[Value], below: Sequence[Value]) -> bool:
+    """Return whether `below` subdivides headings of `above`: each row has words where the other has none."""
+    upper, lower = ({at for at in range(len(row)) if _text(row, at)} for row in (above, below))
+    return bool(upper - lower and lower - upper) and all(at + 1 in lower - upper for at in upper & lower)
+
+
+def _rank(found: Headings) -> int:
+    """Return how well a candidate heading row fits; a known heading counts twice as much as a guess."""
+    return 2 * len(found.places) - len(found.guessed)
+
+
+def _complete(found: Headings, table: Table, choices: Choices) -> Headings:
+    """Apply the user's column choices to a candidate heading row, then guess the remaining columns."""
+    chosen = choices.match_columns(found.sheet.name, found.written)
+    chosen = {place: key if key in table.by_key else "" for place, key in chosen.items()}
+    free = {place: name for place, name in found.written.items() if place not in chosen}
+    names = {name: match for name, match in table.names.items() if match[0] not in chosen.values()}
+    named = _placed(found.sheet, found.first, found.below, {at: (name,) for at, name in free.items()}, names)
+    places, twice = dict(named.places), list(named.twice)
+    for place, key in chosen.items():
+        if key and places.setdefault(key, place) != place:
+            twice.append((places[key], place))
+    samples = guessing.sample_columns(found.sheet, found.below)
+    unknown = {
+        place: name
+        for place, name in (free if found.written else dict.fromkeys(samples, "")).items()
+        if place not in chosen and normalize_heading(name) not in {*NUMBERED, *table.names}
+    }
+    guesses, doubts = guessing.guess_columns(table, places, unknown, samples)
+    letters = {place: f"@{letter(place)}" for place in (*chosen, *unknown)}
+    return replace(
+        found,
+        places=places | guesses,
+        written=dict(sorted({**letters, **found.written}.items())),
+        twice=tuple(twice),
+        chosen=chosen,
+        guessed=tuple(guesses),
+        doubts=doubts,
+        choices=choices,
+    )
+
+
+def describe_sheets(sheets: Sequence[Sheet], found: Headings) -> tuple[Layout, ...]:
+    """Return the layouts of a file's non-empty sheets, of which only that of `found` is read."""
+    return tuple(
+        describe(found) if sheet is found.sheet else Layout(sheet.name, choices=found.choices)
+        for sheet in sheets
+        if sheet.top_rows
+    )
+
+
+def describe(found: Headings) -> Layout:
+    """Return how a sheet was understood, for the user to check and change."""
+    sheet, samples = found.sheet, guessing.sample_columns(found.sheet, found.below)
+    # "text:2" is one of several columns that are read as "text"
+    keys = {place: key.partition(":")[0] for key, place in found.places.items()} | dict(found.chosen)
+    counts = Counter(map(fold_heading, found.written.values()))
+    guessed = {found.places[key] for key in found.guessed}
+    unnamed = set(range(guessing.WIDEST)) - found.written.keys()
+    for row in _below(found):  # a stray remark without a heading may be anywhere
+        for place in unnamed.intersection(range(len(row))):
+            if row[place] != "":
+                samples.setdefault(place, [row[place]])
+    columns = []
+    for place in sorted({*found.written, *samples})[: guessing.WIDEST]:
+        heading = found.written.get(place, "")
+        label = heading if counts[fold_heading(heading)] == 1 and len(heading) < 80 else f"@{letter(place)}"
+        shown = list(dict.fromkeys(kinds.as_text(cell)[:24] for cell in samples.get(place, ())))[:2]
+        columns.append(
+            SourceColumn(
+                label,
+                "" if heading.startswith("@") else heading[:80],
+                keys.get(place, ""),
+                shown,
+                chosen=place in found.chosen,
+                guessed=place in guessed,
+                suggestion=found.doubts.get(place, ""),
+            )
+        )
+    headed = found.below > found.first
+    return Layout(
+        sheet.name,
+        READ,
+        found.choices,
+        found.first + 1 if headed else 0,
+        sign_headings(sheet.rows[found.first]) if headed else "",
+        columns,
+        bool(sheet.hidden or sheet.struck),
+    )
 
 
 def is_units(row: Sequence[Value]) -> bool:
@@ -123,7 +318,7 @@ def with_unit(found: Headings, place: int) -> str:
     table's.
     """
     name, rows = found.written[place], found.sheet.rows[: found.below]
-    above = rows[:-2] if is_units(rows[-1]) else rows[:-1]
+    above = rows[:-2] if rows and is_units(rows[-1]) else rows[:-1]
     if _OWN_UNIT.search(without_limit(name)) or other_unit(name) or not above:
         return name
     over = next(filter(None, (_text(above[-1], at) for at in range(place, -1, -1))), "")
@@ -155,13 +350,13 @@ def _named(sheets: tuple[Sheet, ...], table: Table) -> tuple[Sheet, ...]:
     return tuple(sheet for sheet in sheets if normalize_heading(sheet.name) in names) or sheets
 
 
-def _missing(table: Table, required: set[str], best: Headings | None) -> Refused:
+def _missing(table: Table, required: set[str], best: Headings) -> Refused:
     """Return the error that lists the required columns missing from the best heading row."""
-    found = best.places.keys() if best else set()
+    found = best.places.keys()
     missing = "、".join(c.heading for c in table.columns if c.key in required and c.key not in found)
     wanted = "、".join(column.heading for column in table.columns)
-    if best is None:
-        return Refused(NO_HEADINGS, missing=missing, wanted=wanted)
+    if not found or best.below == best.first:
+        return Refused(NO_HEADINGS, missing=missing, wanted=wanted, layouts=best.layouts)
     there = "、".join(name[:20] for name in [*best.written.values()][:20])
     headings = [
         name
@@ -175,14 +370,15 @@ def _missing(table: Table, required: set[str], best: Headings | None) -> Refused
         there=there,
         wanted=wanted,
         headings=headings,
-        known=len(found),
+        known=len(found) - len(best.guessed),
+        layouts=best.layouts,
     )
 
 
 def _on(sheet: Sheet, names: Mapping[str, tuple[str, int]], required: set[str]) -> Headings | None:
     """Return the sheet's first heading row with all required columns, else the best partial match, else None."""
     best: Headings | None = None
-    for at in range(min(WITHIN, len(sheet.rows))):
+    for at in sheet.top_rows:
         found = _one(sheet, at, names)
         two = _two(sheet, at, names)
         alone = 0 if _of_others(sheet, at) else len(found.places)
@@ -190,7 +386,7 @@ def _on(sheet: Sheet, names: Mapping[str, tuple[str, int]], required: set[str]) 
             found = two  # two rows match more columns than either alone, so the upper one is not just a title
         if found.places and (best is None or len(found.places) > len(best.places)):
             best = found
-        if best and required <= best.places.keys():
+        if best and required and required <= best.places.keys():
             return best
     return best
 
@@ -299,7 +495,7 @@ def _placed(
         said = next((way for way in ways if normalize_heading(way) in names), ways[0])
         written[place] = " ".join(said.split())
         key, rank = names.get(normalize_heading(said), ("", 0))
-        if not key:
+        if not key or (_OF_ANOTHER.search(said) and "本人" not in said):  # zh only
             continue
         before = ranks.get(key)
         if before and before[0] == rank:

@@ -14,6 +14,7 @@ from typing import Any
 from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.pii import RESIDENT_ID
+from micro_projects.kernel.rare_characters import RARE, standardize_characters
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables.columns import CellError, ColumnFormat, Kind, other_unit, without_limit
 from micro_projects.tables.workbook import Value
@@ -73,9 +74,15 @@ _LIKE_DATE = re.compile(
 _SUM = re.compile(r"([0-9]{1,3}(?:,[0-9]{3})+|[0-9]{1,13})(?:\.([0-9]+))?")
 _TWO_NUMBERS = re.compile(r"\d(?:\s*[\r\n]\s*|\d{3}\s+|\s+(?!\d{3}(?!\d)))\d")
 """Matches digits separated by whitespace that is not a thousands separator."""
-_CHINESE_GAP = re.compile(f"(?<=[{text.CJK}]) (?=[{text.CJK}])")
+_CHINESE_GAP = re.compile(f"(?<=[{text.CJK}{RARE}]) (?=[{text.CJK}{RARE}])")
 _KNOWN_REMARK = re.compile(r"\s*[(（](?:户主|本人)[)）]\s*$")  # zh only
-_NAME = re.compile(r"[^\W\d_]([^\W\d_]|[ ·•.\-'’]){0,38}[^\W\d_]|[^\W\d_]")
+_LETTER = rf"(?:(?![{RARE}])[^\W\d_]|[{RARE}])[\ufe00-\ufe0f\U000e0100-\U000e01ef]?"
+_NAME = re.compile(rf"{_LETTER}(?:(?:{_LETTER}|[ ·•・‧.\-'’]){{0,38}}{_LETTER})?")
+_USUAL_NAME = re.compile(
+    "[王李张刘陈杨黄赵吴周徐孙马朱胡郭何林高罗郑梁谢宋唐许邓韩冯曹彭曾肖田董潘袁蔡蒋余于杜叶程魏苏吕丁任卢"  # zh only
+    "姚沈钟姜崔谭陆范汪廖石金韦贾夏付方邹熊白孟秦邱侯江尹薛闫段雷龙黎史陶贺毛郝顾龚邵万覃武钱戴严欧莫孔向"  # zh only
+    f"常汤康易乔赖文施洪温][{text.CJK}{RARE} ]{{1,2}}(?<![区村镇族栋楼])"  # zh only
+)
 _WAN = 10_000
 
 
@@ -83,9 +90,9 @@ def compact(value: Value) -> str:
     """Return a cell as half-width text without whitespace; integral floats lose their ``.0``."""
     if isinstance(value, float) and value.is_integer():
         return str(int(value))
-    if isinstance(value, str) and value.isascii():
+    if isinstance(value, str) and value.isascii() and value.isprintable():
         return "".join(value.split())
-    return "".join(text.normalize_width(str(value)).translate(_DASHES).split())
+    return "".join(text.normalize_width(text.clean_line(str(value))).translate(_DASHES).split())
 
 
 def says_none(typed: str) -> bool:
@@ -170,7 +177,7 @@ def _day(value: Value, _: ColumnFormat) -> date:
         return value.date()
     if isinstance(value, date):
         return value
-    typed = text.normalize_width(str(value)).strip().lstrip(_APOSTROPHES)
+    typed = text.normalize_width(text.clean_line(str(value))).lstrip(_APOSTROPHES)
     match = _DATE.fullmatch(compact(value) if isinstance(value, int | float) else typed)
     if match:
         if match[3] and _FURTHER_DAY.match(typed, match.end(3)):
@@ -269,7 +276,7 @@ def _name(value: Value, _: ColumnFormat) -> str:
     """Parse a person's name, dropping remarks such as （户主）. Raises `CellError` if it is invalid."""
     if not isinstance(value, str):
         raise CellError(NOT_NAME, value)
-    typed = text.clean_line(value).lstrip(_APOSTROPHES)
+    typed = standardize_characters(text.clean_line(value)).lstrip(_APOSTROPHES)
     name = _CHINESE_GAP.sub("", _KNOWN_REMARK.sub("", typed))
     if not _NAME.fullmatch(name):
         raise CellError(NAME_REMARK if re.search(r"[(（\[【]", name) else NOT_NAME, typed)
@@ -286,6 +293,11 @@ def _account(value: Value, written: ColumnFormat) -> str:
 
 
 def _text(value: Value, _: ColumnFormat) -> str:
+    """Parse any cell as text."""
+    return as_text(value)
+
+
+def as_text(value: Value) -> str:
     """Return any cell as one cleaned line of text."""
     if isinstance(value, date):
         return _day_words(value)
@@ -317,7 +329,14 @@ def choice(choices: Mapping[str, Any], blank: Any = None, without: str = "") -> 
     for word, chosen in choices.items():
         shown.setdefault(chosen, word)
     folded = {_folded(word, without): chosen for word, chosen in choices.items()}
-    return Kind(partial(_chosen, folded, "、".join(shown.values()), without), blank, words=shown)
+    # Yes, no and digits fill all sorts of columns, so they do not identify one.
+    typical = {word for word in folded if not word.isascii()} - set("是否有无√×")  # zh only
+    return Kind(
+        partial(_chosen, folded, "、".join(shown.values()), without),
+        blank,
+        words=shown,
+        looks=(lambda typed: _folded(typed, without) in typical) if typical else None,
+    )
 
 
 def day_or(*words: str) -> Kind:
@@ -330,13 +349,31 @@ def checked(read: Callable[[str], Any], blank: Any = "") -> Kind:
     return Kind(lambda value, written: read(_text(value, written)), blank)
 
 
-IDENTITY = Kind(_identity, merges=False)
-PHONE = Kind(_phone)
-DAY = Kind(_day, None)
+def is_national_id(typed: str) -> bool:
+    """Return whether the text is an 18-digit ID number with the right check digit."""
+    try:
+        return RESIDENT_ID.fullmatch(_identity(typed, ColumnFormat("", typed=True))) is not None
+    except CellError:
+        return False
+
+
+def is_usual_name(typed: str) -> bool:
+    """Return whether the text is a short Chinese name with a common surname."""
+    return _USUAL_NAME.fullmatch(typed) is not None
+
+
+def _is_usual_phone(typed: str) -> bool:
+    """Return whether the text is a mobile number, or a landline with its area code."""
+    return re.fullmatch(r"1[3-9]\d{9}|0\d{2,3}-\d{7,8}", telephone(compact(typed))) is not None
+
+
+IDENTITY = Kind(_identity, merges=False, looks=is_national_id)
+PHONE = Kind(_phone, looks=_is_usual_phone)
+DAY = Kind(_day, None, looks=_DATE.fullmatch)
 AMOUNT = Kind(_amount, None, merges=False)
 WHOLE = Kind(_whole, None)
 HOUSEHOLD = Kind(_household)
-NAME = Kind(_name)
+NAME = Kind(_name, looks=is_usual_name)
 ACCOUNT = Kind(_account)
 TEXT = Kind(_text)
 YES_NO = choice(

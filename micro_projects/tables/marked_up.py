@@ -7,7 +7,8 @@ from html.parser import HTMLParser
 from typing import NamedTuple
 
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.tables.workbook import Merged, Sheet, Value
+from micro_projects.tables.hidden_rows import RowMarks
+from micro_projects.tables.workbook import HIDDEN, Merged, Sheet, Value
 
 MOST_CELLS = 2_000_000
 WIDEST = 500
@@ -39,9 +40,12 @@ def sheets(text: str) -> tuple[Sheet, ...]:
     reader = _Tables()
     reader.feed(text)
     reader.close()
-    found = [(rows, merged) for rows, merged, _ in reader.tables if any(any(row) for row in rows)]
+    found = [table for table in reader.tables if any(any(row) for row in table.rows)]
     require(found, NO_TABLE)
-    return tuple(Sheet(str(n) if len(found) > 1 else "", *table) for n, table in enumerate(found, 1))
+    return tuple(
+        Sheet(str(n) if len(found) > 1 else "", rows, merged, hidden=marks.hidden, struck=marks.struck)
+        for n, (rows, merged, _, marks) in enumerate(found, 1)
+    )
 
 
 class _Table(NamedTuple):
@@ -49,6 +53,7 @@ class _Table(NamedTuple):
     merged: list[Merged]
     spanned: dict[int, int]
     """Maps a column index to the last row covered by a rowspan from above."""
+    marks: RowMarks
 
 
 class _Tables(HTMLParser):
@@ -68,7 +73,7 @@ class _Tables(HTMLParser):
         said = dict(attrs)
         if tag in ("table", "ss:table"):
             self._end_cell()
-            self._open.append(_Table([], [], {}))
+            self._open.append(_Table([], [], {}, RowMarks()))
         elif not self._open:
             return
         elif tag in _ROWS:
@@ -79,6 +84,16 @@ class _Tables(HTMLParser):
             self._begin_cell(said)
         elif tag == "br" and self._cell is not None:
             self._cell.append("\n")
+        self._mark(tag, said)
+
+    def _mark(self, tag: str, attributes: dict[str, str | None]) -> None:
+        """Record that the element hides the current row or strikes out its text."""
+        rows, _, _, marks = self._open[-1]
+        style = (attributes.get("style") or "").replace(" ", "").lower()
+        if tag in _ROWS and ("display:none" in style or attributes.get("ss:hidden") == "1"):
+            marks.hidden[len(rows) - 1] = HIDDEN
+        if rows and (tag in ("s", "strike", "del") or "line-through" in style):
+            marks.struck.setdefault(len(rows) - 1, []).extend(range(26) if tag in _ROWS else [len(rows[-1])])
 
     def _begin_row(self, at: int) -> None:
         """Start a row, padding with empty rows up to the one-based index `at` if it is given."""
@@ -91,7 +106,7 @@ class _Tables(HTMLParser):
         """Start an HTML table cell with the attributes `said`, skipping columns spanned from above and recording
         any merge.
         """
-        rows, merged, spanned = self._open[-1]
+        rows, merged, spanned, _ = self._open[-1]
         row, top = rows[-1], len(rows) - 1
         at = min(_number(said.get("ss:index"), 0), WIDEST)
         while spanned.get(len(row), -1) >= top or len(row) < at - 1:

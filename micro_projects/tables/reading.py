@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.tables import headings, spreadsheet
+from micro_projects.kernel.text import clean_line
+from micro_projects.tables import headings, kinds, spreadsheet
+from micro_projects.tables.choices import READ, Choices, Layout, letter
 from micro_projects.tables.columns import CellError, Column, ColumnFormat, Table, normalize_heading
 from micro_projects.tables.headings import Headings
-from micro_projects.tables.rows import Fault, Row
-from micro_projects.tables.workbook import Value, Workbook
+from micro_projects.tables.rows import Fault, Row, format_rows
+from micro_projects.tables.workbook import FILTERED, HIDDEN, STRUCK, Value, Workbook
 
 TOO_MANY_ROWS = Refusal(
     "too_many_rows",
@@ -24,13 +27,13 @@ NO_ROWS = Refusal("no_lines", N_("文件里没有数据行。"), N_("请核对�
 UNKNOWN = Refusal(
     "unknown_column",
     N_("不认识“%(heading)s”这一列，但里面写了内容，没有读取。"),
-    N_("请改成样表的列名，或者删掉这一列，再上传。"),
+    N_("请说明这一列是什么，或者不读这一列。"),
     422,
 )
 TWICE = Refusal(
     "column_twice",
     N_("“%(heading)s”这个列名出现了两次，写的不一样，没有读取。"),
-    N_("请只留一列，再上传。"),
+    N_("请选定读哪一列，另一列不读。"),
     422,
 )
 
@@ -48,6 +51,19 @@ SPOILT = N_("“%(column)s”是公式的错误“%(typed)s”。请改成直接
 UNREAD = N_("没有读这些列，不认识它们的列名：%(heading)s。")
 PASSED = N_("没有读第 %(rows)s 行：是合计、签名、说明或者重复的列名。")
 SHARED = N_("“%(heading)s”有合并的单元格，按每一行都相同来读。")
+GUESSED = N_("根据列名和内容，把“%(heading)s”读作“%(column)s”，请核对。")
+RECALLED = N_("这份表格的列名和以前导入的一样，沿用了那一次的设置。")
+REPLACED = N_("“%(column)s”里的“%(typed)s”读作“%(meant)s”。")
+OTHER_SHEETS = N_("只读了“%(sheet)s”这个工作表，没有读：%(sheets)s。")
+SKIPPED = N_("按您的选择，没有读第 %(rows)s 行。")
+LEFT_OUT = {
+    HIDDEN: N_("没有读第 %(rows)s 行：在表格里是隐藏的。"),
+    FILTERED: N_("没有读第 %(rows)s 行：在表格里被筛选隐藏了。"),
+    STRUCK: N_("没有读第 %(rows)s 行：在表格里划了删除线。"),
+}
+READ_ANYWAY = N_("第 %(rows)s 行是隐藏的，或者有划了删除线的格子，也照样读了，请核对。")
+NO_FORMATTING = N_("看不出这个文件里有没有隐藏或者划掉的行，每一行都读了，请核对。")
+REMARKED = N_("第 %(rows)s 行写着“%(typed)s”，也照样读了；不该导入的，请选择不读这些行。")
 
 _WHOSE = "(?:[人员处栏]|单位|部门|机关|日期|时间|意见|说明|事项|须知|盖章|签[字名章])"  # zh only
 _ENDS = r"(?![^\W\d_])"
@@ -70,6 +86,7 @@ _FOOT = re.compile(
 )
 _ONLY_TOTAL = re.compile(rf"\s*(?!共\s*\d){_TOTAL.pattern}[\s:：]*", re.IGNORECASE)  # zh only
 _LABEL = re.compile(rf"\s*(?:{_SURE_FOOT.pattern})\s*[:：]", re.IGNORECASE)
+_SENTENCE = re.compile(r"(?:本|此|该|数据|[*※])\D{7}|\D{8,}。$|第\s*\d+\s*页")  # zh only
 _ERRORS = frozenset("#N/A #REF! #VALUE! #DIV/0! #NAME? #NUM! #NULL!".split())
 _NOTHING = ""
 
@@ -93,33 +110,59 @@ class Read:
     """Each column's heading as written in the file, by column key."""
     unread: Sequence[str] = ()
     """Unrecognised headings that have data below them."""
+    layouts: Sequence[Layout] = ()
+
+    @property
+    def sheet(self) -> str:
+        """The name of the sheet that was read."""
+        return next((one.sheet for one in self.layouts if one.kind), "")
 
 
 def read(book: Workbook, table: Table, told: Mapping[str, str] | None = None) -> Read:
-    """Parse the sheet that has the table's headings; `told` maps headings to column keys chosen by the user.
+    """Parse the sheet that has the table's headings; `told` holds the user's `Choices`.
 
     Cell errors are returned in `faults`. Raises `Refused` for missing or conflicting headings, or for no rows or
     too many.
     """
-    at = headings.find(book, table, told or {})
-    reader = _Reader(at, table, told or {})
+    return read_below(headings.find(book, table, Choices.of(told)), table)
+
+
+def read_below(at: Headings, table: Table) -> Read:
+    """Parse the rows below located headings, like `read`."""
     last = len(at.sheet.rows)
     while last > at.below and not any(at.sheet.rows[last - 1]):
         last -= 1
     require(last - at.below <= table.most, TOO_MANY_ROWS, rows=last - at.below, most=table.most)
-    for number in range(at.below, last):
-        reader.row(number, at.sheet.rows[number])
-    return reader.result()
+    try:
+        reader = _Reader(at, table)
+        for number in range(at.below, last):
+            reader.row(number, at.sheet.rows[number])
+        return reader.result()
+    except Refused as refused:
+        refused.facts["layouts"] = at.layouts
+        raise
+
+
+def list_mapping_notes(layouts: Sequence[Layout], table: Table) -> list[Note]:
+    """Return the notes on guessed columns, remembered choices and unread sheets."""
+    notes = []
+    others = "、".join(one.sheet for one in layouts if not one.kind)
+    for layout in (one for one in layouts if one.kind):
+        notes += [Note(RECALLED)] if layout.choices.recalled else []
+        notes += [Note(OTHER_SHEETS, {"sheet": layout.sheet, "sheets": others})] if others else []
+        notes += [
+            Note(GUESSED, {"heading": one.heading or one.label, "column": table.by_key[one.key].heading})
+            for one in layout.columns
+            if one.guessed or (one.chosen and one.key and layout.choices.recalled)
+        ]
+    return notes
 
 
 class _Reader:
     """Single-pass row parser that accumulates rows, faults and skipped lines."""
 
-    def __init__(self, at: Headings, table: Table, told: Mapping[str, str]) -> None:
-        """Prepare to parse a sheet's rows as `table`, below the headings located in `at`.
-
-        `told` maps headings to the column keys that the user chose; an empty key means that the column is ignored.
-        """
+    def __init__(self, at: Headings, table: Table) -> None:
+        """Prepare to parse a sheet's rows as `table`, below the headings located in `at`."""
         self.at, self.table = at, table
         self.columns = [
             (column, place, ColumnFormat(headings.with_unit(at, place), at.sheet.typed))
@@ -127,17 +170,27 @@ class _Reader:
             if (place := at.places.get(column.key)) is not None
         ]
         known = {place for _, place, _ in self.columns}
-        self.width = max(max(at.written) + 1, 0 if at.sheet.typed else len(at.sheet.rows[at.below - 1]))
+        self.width = max(
+            max(at.written, default=0) + 1, 0 if at.sheet.typed else len(at.sheet.rows[at.below - 1])
+        )
         self.counted = {
             p for p, name in at.written.items() if normalize_heading(name) in headings.NUMBERED
         } - known
-        left_out = {normalize_heading(name) for name, key in told.items() if not key}
         self.unknown = {
             place: name
             for place, name in at.written.items()
-            if place not in known | self.counted and normalize_heading(name) not in left_out
+            if place not in known | self.counted and place not in at.chosen
         }
-        self.bare = [place for place in range(self.width) if place not in at.written]
+        self.constants = [
+            column
+            for column in table.columns
+            if column.key not in at.places and at.choices.values.get(column.key, {}).get("")
+        ]
+        self.skipped = at.choices.list_skipped(at.sheet)
+        self.noted: dict[tuple[str, str], list[int]] = {}
+        """Row numbers by note and the text that it quotes."""
+        self.replaced: dict[tuple[str, str], str] = {}
+        self.bare = set(range(self.width)) - at.written.keys()
         self.padded = self._padding()
         self.shared = self._merged()
         self.bands = {top for (top, left), (_, right) in at.sheet.merged if right - left >= 2}
@@ -149,17 +202,26 @@ class _Reader:
         self.opened: dict[int, Value] = {}
 
     def _padding(self) -> int:
-        """Return the length of the sheet's data rows if there are several and all are equally long (some exporters
-        pad them), else 0.
+        """Return the row length up to which empty cells beyond the headings are just trailing delimiters.
+
+        A stray comma also lengthens a row. That is ruled out if most rows are as long, or if the last column is
+        always filled, because its value would then have been pushed beyond the headings.
         """
-        lengths = {len(row) for row in self.at.sheet.rows[self.at.below :] if any(row)}
-        return lengths.pop() if len(lengths) == 1 and len(self.at.sheet.rows) > self.at.below + 1 else 0
+        if self.at.sheet.typed:
+            return 0
+        rows = [row for row in self.at.sheet.rows[self.at.below :] if any(row) and not is_foot(row[0])]
+        lengths = Counter(map(len, rows))
+        last = self.width - 1
+        needed = any(at == last and one.required and not one.may_be_empty for one, at, _ in self.columns)
+        if needed or (len(rows) > 2 and all(_cell(row, last) for row in rows)):
+            return max(lengths, default=0)
+        return next((length for length, count in lengths.items() if count > max(1, len(rows) / 2)), 0)
 
     def _merged(self) -> dict[tuple[int, int], Value]:
         """Return the values that vertically merged cells give to their lower rows, by (row, column)."""
         merging = {place for column, place, _ in self.columns if column.kind.merges}
         return {
-            (row, left): self.at.sheet.rows[top][left]
+            (row, left): _cell(self.at.sheet.rows[top], left)
             for (top, left), (bottom, _right) in self.at.sheet.merged
             if top >= self.at.below and left in merging
             for row in range(top + 1, min(bottom + 1, len(self.at.sheet.rows)))
@@ -167,27 +229,17 @@ class _Reader:
 
     def row(self, number: int, row: Sequence[Value]) -> None:
         """Parse one row and record it as data, as skipped (total, footer, repeated heading) or as faults."""
-        filled = [place for place, cell in enumerate(row) if cell != "" and place not in self.counted]
-        if not filled or not any(str(row[place]).strip() for place in filled):
+        filled = [
+            place for place, cell in enumerate(row) if place not in self.counted and not _is_blank(cell)
+        ]
+        if not filled or self._is_left_out(number, filled):
             return
         if self._is_heading(row) or _is_surely_foot([row[place] for place in filled]):
             self.passed.append(number)
             if len(filled) > 1 and _ONLY_TOTAL.fullmatch(str(row[filled[1]])):
                 self.opened[filled[0]] = row[filled[0]]
             return
-        cells: dict[str, Any] = {}
-        wrong: list[Fault] = []
-        for column, place, written in self.columns:
-            cell = row[place] if place < len(row) else _NOTHING
-            if cell == "" and self.shared:
-                cell = self.shared.get((number, place), _NOTHING)
-            if place < filled[0] and column.may_be_empty and column.kind.merges:
-                cell = self.opened.get(place, cell)  # a sub-district named only beside its subtotal
-            try:
-                cells[column.key] = self._value(column, cell, written)
-            except CellError as no:
-                facts = {"column": self.at.written[place], **no.facts}
-                wrong.append(Fault(number + 1, no.why, facts))
+        cells, wrong = self._parse(number, row, filled)
         counts = any(place in self.counted and is_foot(row[place]) for place in range(min(2, len(row))))
         slip = len(wrong) == 1 and sum(map(bool, cells.values())) >= 3
         if counts or (wrong and self._is_beside_the_point(number, row, filled, slip)):
@@ -201,6 +253,55 @@ class _Reader:
         self.opened = {}
         self.rows.append(Row(number + 1, cells))
 
+    def _is_left_out(self, number: int, filled: Sequence[int]) -> bool:
+        """Return whether the user or the sheet's formatting excludes the row, and note it."""
+        sheet = self.at.sheet
+        reason, struck = sheet.hidden.get(number), set(sheet.struck.get(number, ())).intersection(filled)
+        # A struck-out phone number is out of date; a struck-out name removes the person.
+        naming = self.at.places.get("name", self.columns[0][1] if self.columns else 0)
+        if struck and (naming in struck or 2 * len(struck) > len(filled)):
+            reason = reason or STRUCK
+        if number in self.skipped:
+            why = SKIPPED
+        elif reason and self.at.choices.hidden != READ:
+            why = LEFT_OUT[reason]
+        elif reason or struck:
+            why = READ_ANYWAY
+        else:
+            return False
+        self.noted.setdefault((why, ""), []).append(number + 1)
+        return why != READ_ANYWAY
+
+    def _parse(
+        self, number: int, row: Sequence[Value], filled: Sequence[int]
+    ) -> tuple[dict[str, Any], list[Fault]]:
+        """Return a row's values by column key, and the faults of its invalid cells."""
+        given: list[tuple[Column, Value, ColumnFormat]] = []
+        for column, place, written in self.columns:
+            cell = row[place] if place in filled else self.shared.get((number, place), _NOTHING)
+            if place < filled[0] and column.may_be_empty and column.kind.merges:
+                cell = self.opened.get(place, cell)  # a sub-district named only beside its subtotal
+            given.append((column, cell, written))
+        given += [(column, _NOTHING, ColumnFormat(column.heading)) for column in self.constants]
+        cells, wrong = {}, []
+        for column, cell, written in given:
+            try:
+                cells[column.key] = self._value(column, self._replace(column, cell), written)
+            except CellError as no:
+                heading = self.at.written.get(self.at.places.get(column.key, -1), column.heading)
+                typed, options = kinds.as_text(cell), tuple(column.kind.words.values())
+                key = column.key if typed or options else ""
+                wrong.append(Fault(number + 1, no.why, {"column": heading, **no.facts}, key, typed, options))
+        return cells, wrong
+
+    def _replace(self, column: Column, cell: Value) -> Value:
+        """Return what the user said the cell means, or else the cell."""
+        meanings = self.at.choices.values.get(column.key)
+        if not meanings or (typed := kinds.as_text(cell)) not in meanings:
+            return cell
+        self.replaced[column.heading, typed] = meanings[typed]
+        return meanings[typed]
+
     def _is_beside_the_point(
         self, number: int, row: Sequence[Value], filled: Sequence[int], slip: bool
     ) -> bool:
@@ -213,7 +314,7 @@ class _Reader:
         like_a_row = slip and not any(is_foot(row[place]) for place in filled[1:])
         if any(is_foot(cell, like_a_row=like_a_row) for cell in starts):
             return True
-        return len(filled) == 1 and number in self.bands
+        return len(filled) == 1 and (number in self.bands or _SENTENCE.match(str(row[filled[0]])) is not None)
 
     def _value(self, column: Column, cell: Value, written: ColumnFormat) -> Any:
         """Parse one cell. Raises `CellError` if it is invalid, a formula error, or empty but required."""
@@ -229,14 +330,21 @@ class _Reader:
 
     def _is_heading(self, row: Sequence[Value]) -> bool:
         """Return whether the row repeats the headings, as at the top of each printed page."""
-        return all(
+        return (
+            self.at.first < self.at.below
+            and (row == self.at.sheet.rows[self.at.first] or row == self.at.sheet.rows[self.at.below - 1])
+        ) or all(
             place < len(row) and normalize_heading(row[place]) == normalize_heading(written.heading)
             for _, place, written in self.columns
         )
 
     def _beside(self, number: int, row: Sequence[Value], filled: Sequence[int]) -> Iterator[Fault]:
         """Yield faults for cells that have no heading, and record unknown columns that contain data."""
-        if not self.at.sheet.typed and self.width < len(row) != self.padded:
+        if (
+            not self.at.sheet.typed
+            and len(row) > self.width
+            and (len(row) > self.padded or any(str(cell).strip() for cell in row[self.width :]))
+        ):
             yield Fault(number + 1, TOO_WIDE, {"typed": "，".join(map(str, row[self.width - 1 :]))[:40]})
             return
         for place in filled:
@@ -245,6 +353,8 @@ class _Reader:
                 yield Fault(number + 1, NO_HEADING if self.at.sheet.typed else TOO_WIDE, facts)
             elif place in self.unknown:
                 self.filled.setdefault(place, number)
+                if self.table.warn_about and (remark := self.table.warn_about.search(str(row[place]))):
+                    self.noted.setdefault((REMARKED, remark[0]), []).append(number + 1)
 
     def result(self) -> Read:
         """Return the parsed table with its notes.
@@ -260,24 +370,34 @@ class _Reader:
         headings = [self.unknown[place] for place in sorted(self.filled)]
         unread = "、".join(heading[:40] for heading in headings)
         require(not (self.table.strict and unread), UNKNOWN, heading=unread, headings=headings)
-        notes = [Note(UNREAD, {"heading": unread})] if unread else []
+        notes = list_mapping_notes(self.at.layouts, self.table)
+        notes += [] if self.at.sheet.formatting_known else [Note(NO_FORMATTING)]
+        notes += [
+            Note(why, {"rows": format_rows(numbers), "typed": typed})
+            for (why, typed), numbers in self.noted.items()
+        ]
+        notes += [
+            Note(REPLACED, {"column": column, "typed": typed, "meant": meant})
+            for (column, typed), meant in self.replaced.items()
+        ]
+        notes += [Note(UNREAD, {"heading": unread})] if unread else []
         shared = {place for _, place in self.shared}
         notes += [Note(SHARED, {"heading": self.at.written[place]}) for place in sorted(shared)]
         if self.passed:
-            notes.append(Note(PASSED, {"rows": _few([number + 1 for number in self.passed])}))
+            notes.append(Note(PASSED, {"rows": format_rows([number + 1 for number in self.passed])}))
         written = {column.key: self.at.written[place] for column, place, _ in self.columns}
-        return Read(self.rows, notes, sorted(self.faults, key=lambda fault: fault.line), written, headings)
+        written |= {column.key: column.heading for column in self.constants}
+        return Read(self.rows, notes, self.faults, written, headings, self.at.layouts)
+
+
+def _is_blank(cell: Value) -> bool:
+    """Return whether a cell shows nothing."""
+    return isinstance(cell, str) and not cell[:1].isalnum() and not (cell and clean_line(cell))
 
 
 def _cell(row: Sequence[Value], at: int) -> Value:
     """Return the cell at a column index, or "" if the row is too short."""
     return row[at] if at < len(row) else ""
-
-
-def _few(numbers: Sequence[int]) -> str:
-    """Format the first ten numbers as a list, with an ellipsis if there are more."""
-    shown = "、".join(map(str, numbers[:10]))
-    return shown if len(numbers) <= 10 else f"{shown}…"
 
 
 def is_foot(cell: Value, *, like_a_row: bool = False) -> bool:
@@ -302,13 +422,3 @@ def _is_surely_foot(cells: Sequence[Value]) -> bool:
 def is_total(cell: Value) -> bool:
     """Return whether a cell starts with a word for "total", such as 合计."""
     return _TOTAL.match(str(cell).strip()) is not None
-
-
-def letter(place: int) -> str:
-    """Return the spreadsheet letter for a zero-based column index (0 is A)."""
-    letters = ""
-    place += 1
-    while place:
-        place, rest = divmod(place - 1, 26)
-        letters = chr(65 + rest) + letters
-    return letters

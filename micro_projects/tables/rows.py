@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -16,6 +16,11 @@ class Fault:
     line: int
     why: str
     facts: Mapping[str, Any] = field(default_factory=dict)
+    key: str = field(default="", compare=False)
+    """The column, if the user can settle the error by saying what the cell text `value` means."""
+    value: str = field(default="", compare=False)
+    options: Sequence[str] = field(default=(), compare=False)
+    """The valid answers; empty if any text may be typed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,3 +39,9 @@ def harmless(cell: str) -> str:
 def quoted(cell: str) -> str:
     """Prefix an apostrophe if a spreadsheet would treat the exported cell as a formula."""
     return f"'{cell}" if cell[:1] in _FORMULA and cell else cell
+
+
+def format_rows(numbers: Sequence[int]) -> str:
+    """Format the first ten row numbers as a list, followed by the count of the rest."""
+    shown = "、".join(map(str, numbers[:10]))
+    return shown if len(numbers) <= 10 else f"{shown}…(+{len(numbers) - 10})"

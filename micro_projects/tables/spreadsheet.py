@@ -6,9 +6,13 @@ import io
 import re
 import zipfile
 import zlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.tables import hidden_rows
+from micro_projects.tables.choices import parse_letter
+from micro_projects.tables.hidden_rows import RowMarks
 from micro_projects.tables.workbook import OTHER_KIND, Sheet
 
 UNPACKED = 256 * 1024 * 1024
@@ -48,6 +52,8 @@ _REPEATED_CELL = re.compile(rb"<table:table-cell\b[^>]*?-repeated=\"(\d+)\"[^>]*
 _REPEATED_ROW = re.compile(
     rb"<table:table-row\b[^>]*?-repeated=\"(\d+)\"[^>]*(?<!/)>(.*?)</table:table-row>", re.DOTALL
 )
+_EMPTY_CELL = re.compile(rb"<(?:\w+:)?c\b[^<>]*(?:/>|>\s*</(?:\w+:)?c>)")
+_EMPTY_ROW = re.compile(rb"<(?:\w+:)?row\b[^<>]*(?:/>|>\s*</(?:\w+:)?row>)(?=\s*(?:</|<[^<>]*\br=))")
 MOST_REPEATED = 1000
 
 
@@ -73,10 +79,13 @@ def sheets(data: bytes) -> tuple[Sheet, ...]:
             if one.visible == calamine.SheetVisibleEnum.Visible
             and one.typ == calamine.SheetTypeEnum.WorkSheet
         ]
-        return tuple(
+        loaded = [
             _sheet(book.get_sheet_by_name(name), bare[number] if number < len(bare) else [])
             for number, name in shown
-        )
+        ]
+        names = [one.name for one in book.sheets_metadata]
+        marks = _scan_archive(data, names) if data.startswith(_ZIP) else hidden_rows.scan_xls(data)
+        return tuple(_add_marks(sheet, marks) for sheet in loaded)
     except Refused:
         raise
     except calamine.PasswordError as wrong:
@@ -85,6 +94,32 @@ def sheets(data: bytes) -> tuple[Sheet, ...]:
         raise
     except BaseException as wrong:  # a damaged file can cause a Rust panic, which is not an Exception
         raise Refused(BROKEN) from wrong
+
+
+def _scan_archive(data: bytes, names: Sequence[str]) -> Mapping[str, RowMarks] | None:
+    """Return the hidden and struck-out rows of a checked XLSX or ODS file by sheet name; None for XLSB."""
+    with zipfile.ZipFile(io.BytesIO(data)) as packed:
+        paths = {path.lower(): path for path in packed.namelist()}
+
+        def read(path: str) -> bytes:
+            """Return a member of the archive, or nothing if it is absent."""
+            return packed.read(paths[path.lower()]) if path.lower() in paths else b""
+
+        if "content.xml" in paths:
+            return dict(zip(names, hidden_rows.scan_ods(read("content.xml")), strict=False))
+        styles = hidden_rows.find_struck_styles(read("xl/styles.xml"))
+        strings = hidden_rows.find_struck_strings(read("xl/sharedStrings.xml"))
+        files = _order(read("xl/workbook.xml"), read("xl/_rels/workbook.xml.rels"))
+        return {
+            name: hidden_rows.scan_xlsx(read(f"xl/worksheets/{file}"), styles, strings)
+            for name, file in zip(names, files, strict=False)
+        } or None
+
+
+def _add_marks(sheet: Sheet, marks: Mapping[str, RowMarks] | None) -> Sheet:
+    """Return the sheet with its hidden and struck-out rows."""
+    own = (marks or {}).get(sheet.name, RowMarks())
+    return replace(sheet, hidden=own.hidden, struck=own.struck, formatting_known=marks is not None)
 
 
 def _sheet(sheet: object, bare: Sequence[tuple[int, int]]) -> Sheet:
@@ -157,10 +192,16 @@ def _order(workbook: bytes, relations: bytes) -> list[str]:
 
 
 def _require_small(body: bytes) -> None:
-    """Raise `Refused` (413) if a worksheet's XML spans more than `MOST_CELLS` cells."""
+    """Raise `Refused` (413) if a worksheet's values span more than `MOST_CELLS` cells."""
+    if _count_cells(body) > MOST_CELLS:  # cells that are only formatted are never loaded
+        require(_count_cells(_EMPTY_ROW.sub(b"", _EMPTY_CELL.sub(b"", body))) <= MOST_CELLS, TOO_MUCH)
+
+
+def _count_cells(body: bytes) -> int:
+    """Return an upper bound for the number of cells that a worksheet's XML spans."""
     rows = max((int(row) for row in _ROW.findall(body)), default=1)
-    far = max((_column(letters) for letters in set(_FAR.findall(body))), default=26)
-    require(rows * far <= MOST_CELLS, TOO_MUCH)
+    far = max((parse_letter(letters.decode()) + 1 for letters in set(_FAR.findall(body))), default=26)
+    return rows * far
 
 
 def _without_result(body: bytes) -> Iterator[tuple[int, int]]:
@@ -168,15 +209,7 @@ def _without_result(body: bytes) -> Iterator[tuple[int, int]]:
     for match in _BARE_FORMULA.finditer(body):
         cell = re.search(rb"\br=[\"']([A-Z]+)(\d+)", match[1])
         if cell and b't="str"' not in match[1]:
-            yield int(cell[2]) - 1, _column(cell[1]) - 1
-
-
-def _column(letters: bytes) -> int:
-    """Convert column letters to a one-based number (A is 1)."""
-    number = 0
-    for letter in letters:
-        number = number * 26 + letter - 64
-    return number
+            yield int(cell[2]) - 1, parse_letter(cell[1].decode())
 
 
 def _require_few_repeats(body: bytes) -> None:

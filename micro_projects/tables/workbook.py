@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, time, timedelta
 
@@ -11,6 +11,8 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 _FENCE = re.compile(r"^[ \t]*```[^\r\n]*", re.MULTILINE)
 LARGEST = 32 * 1024 * 1024
+TOP_ROWS = 40
+HIDDEN, FILTERED, STRUCK = "hidden", "filtered", "struck"
 
 Value = str | int | float | bool | date | time | timedelta
 """A raw cell value; an empty cell is ""."""
@@ -51,6 +53,17 @@ class Sheet:
     merged: Sequence[Merged] = ()
     typed: bool = False
     """Whether the format distinguishes text, numbers and dates (spreadsheets do, text files do not)."""
+    hidden: Mapping[int, str] = field(default_factory=dict)
+    """`HIDDEN` or `FILTERED`, by zero-based row."""
+    struck: Mapping[int, Sequence[int]] = field(default_factory=dict)
+    """The indexes of struck-out cells, by zero-based row."""
+    formatting_known: bool = True
+
+    @property
+    def top_rows(self) -> range:
+        """The indexes of the rows that are searched for headings."""
+        first = next((at for at, row in enumerate(self.rows) if any(row)), len(self.rows))
+        return range(first, min(first + TOP_ROWS, len(self.rows)))
 
 
 @dataclass(frozen=True, slots=True)

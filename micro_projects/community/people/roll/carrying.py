@@ -5,7 +5,6 @@ An import takes minutes, so it runs beside the scheduler rather than as a job.
 
 from __future__ import annotations
 
-import json
 import logging
 from contextlib import suppress
 from functools import partial
@@ -25,6 +24,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import Refused
+from micro_projects.tables import Choices
 from micro_projects.web.access import may
 from micro_projects.web.context import now
 
@@ -83,7 +83,7 @@ def _one(one: RollImport, place: Place, by: Actor | None, chain: Chain) -> None:
     file, leave, shown, in_force = one.file, one.leave, one.shown, one.in_force
     try:
         data = pending_files.load_pending_file(file, purpose(place)).encode("latin-1")
-        lines = roll_file.read(place, data, now(), json.loads(one.told)).lines
+        lines = roll_file.read(place, data, now(), Choices.from_json(one.told)).lines
         if in_force is None:
             renewing.renew(
                 by,

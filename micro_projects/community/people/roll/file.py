@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
-from typing import Any
 
 from micro_projects import tables
 from micro_projects.community.people.roll import household_rules
@@ -14,10 +14,11 @@ from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.people.roll.table import DOORS, HOME, ROLL, WITH_HOME
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
-from micro_projects.community.places.naming import usual
+from micro_projects.community.places.naming import shorten_grid
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.kinds import compact
+from micro_projects.tables.reading import REPLACED
 from micro_projects.tables.rows import Fault, Row
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import FIRST, ImportPreview, build_preview
@@ -51,35 +52,43 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
 
     Raises `Refused` if it is unreadable.
     """
-    table = _table(tables.read_workbook(data), told)
-    exact = {_folded(key): grid.id for grid in places.grids(place.id) for key in (grid.code, grid.name)}
-    grids = {usual("grid", key): grid_id for key, grid_id in exact.items()} | exact
-    rows = [Row(row.line, {**row.cells, "grid": _grid(row.cells, grids)}) for row in table.rows]
-    lines, faults = roll_rules.read(rows, grids, now.astimezone(ZONE).date())
-    if normalize_heading(table.written["household"]) in DOORS:
+    table = read_table(tables.read_workbook(data), told)
+    known = places.grids(place.id)
+    grids, notes = _match_grids(place, known, [row.cells.get("grid", "") for row in table.rows])
+    table = replace(table, notes=[*table.notes, *notes])
+    lines, faults = roll_rules.read(table.rows, grids, now.astimezone(ZONE).date())
+    if _is_door(table.written["household"]):
         lines = list(household_rules.with_buildings(lines))
         first = zip(table.rows[:FIRST], lines, strict=False)
         table = replace(
             table, rows=[Row(r.line, {**r.cells, "household": one.household}) for r, one in first]
         )
     children = {fault.line for fault in faults if fault.why == roll_rules.UNDER_AGE}
-    return Checked(
-        [line for line in lines if line.line not in children],
-        sorted(
-            (fault for fault in (*table.faults, *faults) if fault.line not in children),
-            key=lambda fault: fault.line,
-        ),
-        sorted(children),
-        build_preview(table, ROLL, told),
-    )
+    names = [grid.name for grid in known]
+    faults = [
+        replace(fault, options=names) if fault.key == "grid" else fault
+        for fault in sorted((*table.faults, *faults), key=lambda fault: fault.line)
+        if fault.line not in children
+    ]
+    adults = [line for line in lines if line.line not in children]
+    return Checked(adults, faults, sorted(children), build_preview(table, WITH_HOME, told, faults))
 
 
-def _table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.Read:
+def _is_door(heading: str) -> bool:
+    """Return whether the household column holds door numbers, which recur in every building."""
+    name = normalize_heading(heading)
+    return name in DOORS or re.search("^@|门牌|房间|室|(?<!楼栋)房号", name) is not None  # zh only
+
+
+def read_table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.Read:
     """Read the roll table with its address columns, or without them if only they cause errors."""
     try:
         whole = tables.read(book, WITH_HOME, told)
-    except Refused:
-        return tables.read(book, ROLL, told)
+    except Refused as refused:
+        try:
+            return tables.read(book, ROLL, told)
+        except Refused:
+            raise refused from None
     beside = [heading for key, heading in whole.written.items() if key in HOME]
     if beside and whole.faults and not (without := tables.read(book, ROLL, told)).faults:
         return without
@@ -87,14 +96,24 @@ def _table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.Read
     return replace(whole, notes=[*whole.notes, *notes])
 
 
-def _grid(cells: Mapping[str, Any], grids: Mapping[str, int]) -> str:
-    """Return the key of `grids` that the row's grid means, ignoring case, width, spaces and numbering style; else
-    its raw text.
-    """
-    written: str = cells.get("grid", "")
-    name = _folded(written)
-    meant = name if name in grids else usual("grid", name)
-    return meant if meant in grids else written
+def _match_grids(
+    place: Place, grids: Sequence[Place], written: Sequence[str]
+) -> tuple[dict[str, int], list[tables.Note]]:
+    """Return the grid id for each spelling that fits exactly one grid, and a note for each inexact one."""
+    exact = {_folded(key): grid for grid in grids for key in (grid.code, grid.name)}
+    short: dict[str, list[Place]] = {}
+    for grid in grids:
+        short.setdefault(shorten_grid(_folded(grid.name), place.name), []).append(grid)
+    ids, notes = {}, []
+    for typed in filter(None, dict.fromkeys(written)):
+        name = _folded(typed)
+        if name in exact:
+            ids[typed] = exact[name].id
+        elif len(fits := short.get(shorten_grid(name, place.name), [])) == 1:
+            ids[typed] = fits[0].id
+            facts = {"column": ROLL.by_key["grid"].heading, "typed": typed, "meant": fits[0].name}
+            notes.append(tables.Note(REPLACED, facts))
+    return ids, notes
 
 
 def _folded(name: str) -> str:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -23,7 +23,7 @@ from micro_projects.community.people.roll.rules import (
     ROLL_BROKEN_OFF,
     ROLL_MOVED,
 )
-from micro_projects.community.people.roll.table import ROLL
+from micro_projects.community.people.roll.table import WITH_HOME
 from micro_projects.community.people.roll.views import kept_by_me
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require_found
@@ -35,9 +35,11 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.import_feedback import (
     ColumnQuestions,
     build_column_questions,
+    format_faults,
     note,
     read_column_choices,
 )
+from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
 MOST_FAULTS = 200
@@ -66,12 +68,15 @@ def _choosing(
     token: str = "",
 ) -> Any:
     """Render the upload page with any row errors and column questions; return it with `status`."""
+    lines = format_faults(faults, asked.sheet if asked else "")
+    if asked:
+        asked = replace(asked, blocked=True)
     page = render_template(
         "community/people/roll/roll_import.html",
         place=community,
         form=form,
-        faults=[roll_file.said(fault) for fault in faults[:MOST_FAULTS]],
-        more=len(faults) - MOST_FAULTS,
+        faults=lines[:MOST_FAULTS],
+        more=len(lines) - MOST_FAULTS,
         asked=asked,
         token=token,
     )
@@ -86,13 +91,18 @@ def import_roll_post(place: str) -> Any:
     if "token" not in request.form and not form.validate():
         return _choosing(community, form, 422)
     data, token = pending_files.read_upload(form.file, purpose(community))
-    said = read_column_choices(ROLL)
+    said = read_column_choices(WITH_HOME)
     try:
         checked = roll_file.read(community, data, now(), said)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
         return _choosing(
-            community, form, refused.refusal.status, (), build_column_questions(ROLL, refused, said), token
+            community,
+            form,
+            refused.refusal.status,
+            (),
+            build_column_questions(WITH_HOME, refused, said),
+            token,
         )
     renewal = None if checked.faults else comparing.renewal(community, checked.lines, get_actor())
     faults = renewal.comparison.faults if renewal else checked.faults
@@ -140,7 +150,8 @@ def confirm_roll(place: str) -> Any:
     data = pending_files.load_pending_file(token, purpose(community)).encode("latin-1")
     if len(data) > SMALL:
         return _left_to_the_clockwork(community, form, token)
-    checked = roll_file.read(community, data, now(), read_column_choices(ROLL))
+    choices = read_column_choices(WITH_HOME)
+    checked = roll_file.read(community, data, now(), choices)
     try:
         ready = renewing.renew(
             get_actor(),
@@ -156,19 +167,23 @@ def confirm_roll(place: str) -> Any:
             raise
         return _confirming(checked, comparing.renewal(community, checked.lines, get_actor()), token, refused)
     pending_files.drop(token)
+    remember_choices(WITH_HOME, choices)
     return redirect(url_for("people.roll", place=community.code, imported=len(ready.newcomers)), 303)
 
 
 def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> Any:
     """Queue a large roll import for the background thread and redirect to its progress page."""
-    said = json.dumps(read_column_choices(ROLL), ensure_ascii=False)
+    choices = read_column_choices(WITH_HOME)
     leave, shown = bool(form.leave.data), form.shown.data or "-"
     with begin_write() as at:
         permit(get_actor(), "people.import_roll", community.id, community.path)
         one = chain.under_way(community.id)
         if one is None or one.file != token:  # a duplicate submission leads to the same progress page
-            one = chain.begin(get_actor(), community, at, file=token, told=said, leave=leave, shown=shown)
+            one = chain.begin(
+                get_actor(), community, at, file=token, told=choices.to_json(), leave=leave, shown=shown
+            )
         code = one.code
+    remember_choices(WITH_HOME, choices)
     return redirect(url_for("people.roll_under_way", place=community.code, code=code), 303)
 
 

@@ -95,11 +95,15 @@ def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, li
     """Parse one roll row and return the line and its faults."""
     cells = row.cells
     number, household, grid = cells["national_id"], cells["household"], cells.get("grid", "")
-    wrong = [Fault(row.line, _HOUSEHOLD)] if len(household) > LONGEST_HOUSEHOLD else []
+    wrong = (
+        [Fault(row.line, _HOUSEHOLD, {}, "household", household)]
+        if len(household) > LONGEST_HOUSEHOLD
+        else []
+    )
     if RESIDENT_ID.fullmatch(number):
         wrong += [Fault(row.line, why) for why in _of_resident(number, today)]
     if grid and grid not in grids:
-        wrong.append(Fault(row.line, _GRID, {"grid": grid[:40]}))
+        wrong.append(Fault(row.line, _GRID, {"grid": grid[:40]}, "grid", grid))
     band, sex = _known_of(number, today)
     return RollLine(
         row.line,

@@ -2,13 +2,27 @@
 
 from __future__ import annotations
 
+import re
+
 from micro_projects.tables import Column, Table, kinds
 
 MOST = 200_000
 """Maximum people per file."""
 
 _BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_up", "65+": "65_up"}
-_SEXES = {"女": "female", "女性": "female", "f": "female", "男": "male", "男性": "male", "m": "male"}
+_SEXES = {
+    "女": "female",
+    "女性": "female",
+    "f": "female",
+    "男": "male",
+    "男性": "male",
+    "m": "male",
+    "female": "female",
+    "male": "male",
+}
+
+_DWELLING = re.compile(r"(?:[栋幢楼座#]|单元|^\w{1,2}-).{0,8}?(?<!\d)\d{3,4}[室房号]?$")  # zh only
+_GONE = re.compile("已故|去世|死亡|[迁搬][出走离]|注销")  # zh only
 
 ROLL = Table(
     (
@@ -28,14 +42,22 @@ ROLL = Table(
             "household",
             "户号",
             kinds.HOUSEHOLD,
-            "户 户编号 家庭编号 门牌号 门牌 房号 房屋编号 楼栋房号",
+            "户 户编号 家庭编号 门牌号 门牌 房号 房屋编号 楼栋房号 房间号 室号 房间 户籍编号 户口簿号",
+            looks=_DWELLING.search,
             required=True,
         ),
-        Column("grid", "网格", kinds.TEXT, "网格编号 所属网格 所在网格 网格名称 网格号"),
+        Column(
+            "grid",
+            "网格",
+            kinds.TEXT,
+            "网格编号 所属网格 所在网格 网格名称 网格号",
+            looks=re.compile("网格(?![员长])").search,
+        ),
         Column("age_band", "年龄段", kinds.choice(_BANDS, without="周岁及")),
         Column("sex", "性别", kinds.choice(_SEXES)),
     ),
     most=MOST,
+    warn_about=_GONE,
 )
 
 HOME = Table(
@@ -47,6 +69,6 @@ HOME = Table(
     )
 ).by_key
 """Optional address columns, used only to distinguish households."""
-WITH_HOME = Table((*ROLL.columns, *HOME.values()), most=MOST)
+WITH_HOME = Table((*ROLL.columns, *HOME.values()), most=MOST, warn_about=_GONE)
 DOORS = ("门牌号", "门牌", "房号", "房间号", "室号")
 """Headings of door numbers, which recur in every building."""

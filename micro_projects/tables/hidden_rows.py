@@ -1,0 +1,124 @@
+"""Find the rows that a spreadsheet hides, filters out or strikes through, which calamine does not report."""
+
+from __future__ import annotations
+
+import io
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+
+from micro_projects.tables.choices import parse_letter
+from micro_projects.tables.workbook import FILTERED, HIDDEN
+
+_HIDDEN_ROW = re.compile(rb"<(?:\w+:)?row\b([^<>]*\b(?:hidden=[\"'](?:1|true)|ht=[\"']0)[\"'][^<>]*)>")
+_ATTRIBUTE = re.compile(rb"\b(\w[\w-]{0,40})=[\"']([^\"']*)")
+_STRIKE = re.compile(rb"<(?:\w+:)?strike\b(?!\s+val=[\"'](?:0|false))")
+_CELL = re.compile(rb"([A-Z]{1,3})(\d{1,7})")
+_VALUE = re.compile(rb"<(?:\w+:)?v>(\d{1,9})<")
+_LINE_THROUGH = re.compile(rb'text-line-through-style="(?!none)')
+LAST_ROW = 1_048_576
+
+
+@dataclass(slots=True)
+class RowMarks:
+    """One sheet's hidden rows with the reason, and its struck-out columns by row. All are zero-based."""
+
+    hidden: dict[int, str] = field(default_factory=dict)
+    struck: dict[int, list[int]] = field(default_factory=dict)
+
+
+def _split(body: bytes, tag: bytes) -> Iterator[tuple[Mapping[bytes, bytes], bytes]]:
+    """Yield the attributes of each `tag` element, and the XML from there to the next one."""
+    starts = re.finditer(rb"<(?:\w+:)?" + tag + rb"(?=[\s/>])([^<>]*)>", body)
+    current = next(starts, None)
+    while current:
+        following = next(starts, None)
+        end = following.start() if following else len(body)
+        yield dict(_ATTRIBUTE.findall(current[1])), body[current.end() : end]
+        current = following
+
+
+def _inside(body: bytes, tag: bytes) -> bytes:
+    """Return the content of the first `tag` element."""
+    return next((content.partition(tag + b">")[0] for _, content in _split(body, tag)), b"")
+
+
+def find_struck_styles(styles: bytes) -> set[bytes]:
+    """Return the numbers of an XLSX file's cell styles whose font is struck through."""
+    fonts = _split(_inside(styles, b"fonts"), b"font")
+    struck = {b"%d" % n for n, (_, font) in enumerate(fonts) if _STRIKE.search(font)}
+    formats = _split(_inside(styles, b"cellXfs"), b"xf")
+    return {b"%d" % n for n, (style, _) in enumerate(formats) if style.get(b"fontId") in struck}
+
+
+def find_struck_strings(strings: bytes) -> set[bytes]:
+    """Return the numbers of an XLSX file's shared strings that contain struck-out text."""
+    if b"strike" not in strings:
+        return set()
+    return {b"%d" % n for n, (_, text) in enumerate(_split(strings, b"si")) if _STRIKE.search(text)}
+
+
+def scan_xlsx(body: bytes, styles: set[bytes], strings: set[bytes]) -> RowMarks:
+    """Return the marks of an XLSX worksheet, given the workbook's struck-out styles and strings."""
+    marks = RowMarks()
+    reason = FILTERED if b"autoFilter" in body else HIDDEN
+    if b"hidden=" in body or b'ht="0"' in body:
+        for row in _HIDDEN_ROW.finditer(body):
+            if number := dict(_ATTRIBUTE.findall(row[1])).get(b"r"):
+                marks.hidden[int(number) - 1] = reason
+    if styles or strings or b"strike" in body:
+        for cell, content in _split(body, b"c"):
+            shared = _VALUE.search(content) if strings and cell.get(b"t") == b"s" else None
+            struck = cell.get(b"s") in styles or (shared and shared[1] in strings) or _STRIKE.search(content)
+            if struck and (at := _CELL.fullmatch(cell.get(b"r", b""))):
+                marks.struck.setdefault(int(at[2]) - 1, []).append(parse_letter(at[1].decode()))
+    return marks
+
+
+def scan_ods(body: bytes) -> Iterator[RowMarks]:
+    """Yield the marks of each sheet in an ODS file's content."""
+    if b"visibility=" not in body and not _LINE_THROUGH.search(body):
+        return
+    styles = {style.get(b"name", b"") for style, rest in _split(body, b"style") if _LINE_THROUGH.search(rest)}
+    reasons = {b"collapse": HIDDEN, b"filter": FILTERED}
+    for _, table in _split(body, b"table"):
+        marks, number = RowMarks(), 0
+        for row, cells in _split(table, b"table-row"):
+            end = min(number + int(row.get(b"number-rows-repeated", 1)), LAST_ROW)
+            if b"<text:" in cells:
+                if reason := reasons.get(row.get(b"visibility", b"")):
+                    marks.hidden |= dict.fromkeys(range(number, end), reason)
+                if styles and (struck := list(_find_struck_ods_cells(cells, styles))):
+                    marks.struck |= dict.fromkeys(range(number, end), struck)
+            number = end
+        yield marks
+
+
+def _find_struck_ods_cells(row: bytes, styles: set[bytes]) -> Iterator[int]:
+    """Yield the indexes of an ODS row's cells that have, or contain text in, one of the styles."""
+    place = 0
+    for cell, content in _split(row, b"(?:covered-)?table-cell"):
+        if styles & {cell.get(b"style-name"), *re.findall(rb'style-name="([^"]*)', content)}:
+            yield place
+        place += int(cell.get(b"number-columns-repeated", 1))
+
+
+def scan_xls(data: bytes) -> Mapping[str, RowMarks] | None:
+    """Return the marks of an XLS file by sheet name, or None if its formatting cannot be read."""
+    import xlrd
+
+    try:
+        book = xlrd.open_workbook(
+            file_contents=data, formatting_info=True, ragged_rows=True, logfile=io.StringIO()
+        )
+        styles = {n for n, style in enumerate(book.xf_list) if book.font_list[style.font_index].struck_out}
+        found = {}
+        for sheet in book.sheets():
+            marks = RowMarks({n: HIDDEN for n, row in sheet.rowinfo_map.items() if row.hidden})
+            for n in range(sheet.nrows if styles else 0):
+                if struck := [at for at, cell in enumerate(sheet.row(n)) if cell.xf_index in styles]:
+                    marks.struck[n] = struck
+            found[sheet.name] = marks
+    except Exception:  # xlrd raises all kinds of errors on exports whose values calamine reads well
+        return None
+    return found

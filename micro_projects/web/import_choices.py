@@ -1,0 +1,104 @@
+"""Read the user's choices about an import file from the submitted form or the command line."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import zip_longest
+
+import click
+from flask import has_app_context, request
+
+from micro_projects.kernel.import_flags import add_import_flags, get_flag
+from micro_projects.kernel.text import clean_line
+from micro_projects.tables import Choices, Table
+from micro_projects.tables.choices import READ, SKIP
+from micro_projects.tables.columns import normalize_heading
+from micro_projects.web.import_memory import load_choices
+
+TOLD = add_import_flags
+NOTHING = "-"
+"""The answer that empties a cell; an empty answer means that the question is still open."""
+
+
+def read_column_choices(table: Table) -> Choices:
+    """Return the choices in the submitted form; for a newly uploaded file, with the remembered ones."""
+    form = request.form
+    columns = {
+        heading: key
+        for heading, key in _read_changed("heading", "column", "proposed")
+        if key in ("", *table.by_key)
+    }
+    if any(request.files.values()) or form.get("pasted"):
+        # Row numbers and column letters belong to the previous file.
+        columns = {heading: key for heading, key in columns.items() if "@" not in heading}
+        return Choices(columns, remembered=load_choices(table))
+    values: dict[str, dict[str, str]] = {}
+    for key, old, new in zip(*map(form.getlist, ("value_column", "value_from", "value_to")), strict=False):
+        if answer := clean_line(new):
+            values.setdefault(key, {})[old] = "" if answer == NOTHING else answer
+    sheets = dict(_read_changed("sheet", "sheet_kind", "sheet_proposed"))
+    return Choices(
+        columns,
+        {form["only_sheet"]: READ} if "only_sheet" in form else sheets,
+        values,
+        dict(zip(form.getlist("sheet"), form.getlist("skip_rows"), strict=False)),
+        dict(zip(form.getlist("sheet"), form.getlist("heading_row"), strict=False)),
+        form.get("hidden_rows", ""),
+        # A preview's forms carry what it recalled, so that the user can undo it.
+        load_choices(table) if "token" in form and "reviewed" not in form else {},
+    )
+
+
+def _read_changed(*fields: str) -> Iterator[tuple[str, str]]:
+    """Yield (name, answer) from three parallel form fields, where the answer differs from the proposed one."""
+    for name, answer, proposed in zip_longest(*map(request.form.getlist, fields)):
+        if name is not None and answer is not None and answer != proposed:
+            yield name, answer
+
+
+def told_in(table: Table, columns: Sequence[str], place: str = "") -> Choices:
+    """Return the choices in the running command's flags, with those remembered for the area code `place`."""
+    choices = parse_flags(table, columns)
+    return replace(choices, remembered=load_choices(table, place)) if has_app_context() else choices
+
+
+def parse_flags(table: Table, columns: Sequence[str]) -> Choices:
+    """Return the choices in the running command's flags. Raises `click.BadParameter` for an invalid one."""
+    known = ", ".join(column.heading for column in table.columns)
+    keys = {"": "", **{name: key for name, (key, _) in table.names.items()}}
+    mapped = {}
+    for one in columns:
+        heading, _, column = one.rpartition("=")
+        _require(
+            heading and normalize_heading(column) in keys, f"{one}: not HEADING=COLUMN with one of {known}"
+        )
+        mapped[heading] = keys[normalize_heading(column)]
+    values: dict[str, dict[str, str]] = {}
+    for one in get_flag("--value"):
+        column, _, change = one.partition(":")
+        old, equals, new = change.rpartition("=")
+        key = keys.get(normalize_heading(column), "")
+        _require(key and equals, f"{one}: not COLUMN:OLD=NEW with one of {known}")
+        values.setdefault(key, {})[clean_line(old)] = clean_line(new)
+    sheets = (one.partition("=") for one in get_flag("--sheet"))
+    heading_rows, hidden = _group_by_sheet("--heading-row"), "".join(get_flag("--hidden-rows"))
+    _require(all(map(str.isdecimal, heading_rows.values())), "--heading-row takes one row number per sheet")
+    _require(hidden in ("", READ, SKIP), "--hidden-rows is skip or read")
+    kinds = {name: kind if equals else READ for name, equals, kind in sheets}
+    return Choices(mapped, kinds, values, _group_by_sheet("--skip-row"), heading_rows, hidden)
+
+
+def _group_by_sheet(flag: str) -> dict[str, str]:
+    """Return a flag's ``[SHEET!]ROWS`` values, joined by sheet name."""
+    rows: dict[str, list[str]] = {}
+    for one in get_flag(flag):
+        sheet, _, numbers = one.rpartition("!")
+        rows.setdefault(sheet, []).append(numbers)
+    return {sheet: ",".join(numbers) for sheet, numbers in rows.items()}
+
+
+def _require(condition: object, message: str) -> None:
+    """Raise `click.BadParameter` unless the condition holds."""
+    if not condition:
+        raise click.BadParameter(message)

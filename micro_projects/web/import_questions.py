@@ -1,0 +1,166 @@
+"""What the user can change about how an import file is read: sheets, columns, values and rows."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Protocol
+
+from micro_projects.kernel.refusal import Refused
+from micro_projects.tables import Choices, Layout, Table, kinds
+from micro_projects.tables.choices import SourceColumn
+from micro_projects.tables.columns import normalize_heading
+from micro_projects.tables.rows import Fault
+from micro_projects.web.import_choices import NOTHING
+
+MOST_ASKED = 30
+"""Maximum number of new questions about values on one page."""
+
+
+@dataclass(frozen=True, slots=True)
+class ValueQuestion:
+    """What a cell text means in the column `key`, asked once for all the rows that have it."""
+
+    key: str
+    column: str
+    value: str
+    options: Sequence[str] = ()
+    answer: str = ""
+    prompt: str = ""
+    """The importer's own wording; the options are then only suggestions."""
+
+
+@dataclass(frozen=True, slots=True)
+class ColumnQuestions:
+    """The content of the form that changes how a file is read."""
+
+    headings: Sequence[str]
+    """The unrecognised and the manually mapped headings."""
+    columns: Sequence[tuple[str, str]]
+    """Key and heading of each column of the table."""
+    told: Mapping[str, str]
+    layouts: Sequence[Layout] = ()
+    values: Sequence[ValueQuestion] = ()
+    kinds: Sequence[tuple[str, str]] = ()
+    """Key and label of what a sheet can be, if the import has several kinds of table."""
+    blocked: bool = False
+    """Whether the file cannot be imported as it is read now."""
+    unmapped: bool = False
+    """Whether that is because of its sheets or columns."""
+    strict: bool = False
+    missing: Sequence[str] = ()
+    """The headings of required columns that were not found."""
+
+    @property
+    def choices(self) -> Choices:
+        """The answers so far."""
+        return Choices.of(self.told)
+
+    @property
+    def sheet(self) -> str:
+        """The name of the first sheet that is read."""
+        return next((one.sheet for one in self.layouts if one.kind), "")
+
+    def needs_answer(self, column: SourceColumn) -> bool:
+        """Return whether submitting the form decides the column even if its selection is left alone."""
+        return bool(
+            column.chosen or column.guessed or column.suggestion or self.strict or "@" in column.label
+        )
+
+    def preselect(self, layout: Layout, column: SourceColumn) -> str:
+        """Return the key to preselect: the current one, or a suggestion that no other column shares."""
+        alone = sum(one.suggestion == column.suggestion for one in layout.columns) == 1
+        return column.key or (column.suggestion if alone else "")
+
+    def list_fields(self) -> Iterator[tuple[str, str]]:
+        """Yield the form fields from which `read_column_choices` restores the answers."""
+        choices = self.choices
+        yield from (("reviewed", "1"), ("hidden_rows", choices.hidden))
+        for heading, key in choices.columns.items():
+            yield from (("heading", heading), ("column", key))
+        for key, meanings in choices.values.items():
+            for old, new in meanings.items():
+                yield from (("value_column", key), ("value_from", old), ("value_to", new or NOTHING))
+        for one in self.layouts:
+            yield from (("layout", one.signature), ("sheet", one.sheet))
+            yield "sheet_kind", choices.sheets.get(one.sheet, "")
+            yield "sheet_proposed", "?" if one.sheet in choices.sheets else ""
+            yield "skip_rows", choices.skipped.get(one.sheet, "")
+            yield "heading_row", choices.heading_rows.get(one.sheet, "")
+
+
+class HasUnread(Protocol):
+    """A parse result. Its `layouts` and `faults` are used too, if it has them."""
+
+    @property
+    def unread(self) -> Sequence[str]:
+        """Return the unrecognised headings."""
+
+
+def build_column_questions(
+    table: Table, found: HasUnread | Refused, said: Mapping[str, str], faults: Sequence[Fault] | None = None
+) -> ColumnQuestions | None:
+    """Return what the user can change about a parsed or refused file; None if it is not a table at all."""
+    if isinstance(found, Refused):
+        unread, layouts = found.facts.get("headings", ()), found.facts.get("layouts", ())
+    else:
+        unread, layouts = found.unread, getattr(found, "layouts", ())
+    wrong: Sequence[Fault] = getattr(found, "faults", ()) if faults is None else faults
+    if not (layouts or unread or faults):
+        return None
+    choices = layouts[0].choices if layouts else Choices.of(said)
+    mapped = {column.key for layout in layouts for column in layout.columns}
+    missing = [table.by_key[key] for key in table.needed if mapped and key not in mapped]
+    # One answer can stand in for a missing column, unless it tells people or amounts apart.
+    constants = [
+        Fault(0, "", key=one.key, options=tuple(one.kind.words.values()))
+        for one in missing
+        if one.kind.merges and one.kind not in (kinds.NAME, kinds.HOUSEHOLD) and one is not table.columns[0]
+    ]
+    return ColumnQuestions(
+        list(dict.fromkeys((*choices, *unread))),
+        [(column.key, column.heading) for column in table.columns],
+        choices,
+        _qualify_labels(layouts),
+        _ask_about_values(table, choices, [*constants, *wrong]),
+        blocked=bool(wrong) or isinstance(found, Refused),
+        unmapped=isinstance(found, Refused),
+        strict=table.strict,
+        missing=[column.heading for column in missing],
+    )
+
+
+def _qualify_labels(layouts: Sequence[Layout]) -> list[Layout]:
+    """Prefix the sheet's name to the column labels that could mean a column of another sheet."""
+    counts = Counter(normalize_heading(column.label) for layout in layouts for column in layout.columns)
+
+    def qualify(sheet: str, column: SourceColumn) -> SourceColumn:
+        """Return the column with a label that is unique in the file."""
+        shared = len(layouts) > 1 and (
+            counts[normalize_heading(column.label)] > 1 or column.label.startswith("@")
+        )
+        return replace(column, label=f"{sheet}!{column.label}") if shared else column
+
+    return [replace(one, columns=[qualify(one.sheet, column) for column in one.columns]) for one in layouts]
+
+
+def _ask_about_values(table: Table, choices: Choices, faults: Sequence[Fault]) -> list[ValueQuestion]:
+    """Return one question per distinct unknown value, followed by those already answered."""
+    answered = [
+        ValueQuestion(column.key, column.heading, old, answer=new or NOTHING)
+        for column in table.columns
+        for old, new in choices.values.get(column.key, {}).items()
+    ]
+    covered = {(one.key, text) for one in answered for text in (one.value, one.answer)}
+    counts = Counter((one.key, one.value) for one in faults)
+    asked: list[ValueQuestion] = []
+    for one in faults:
+        column = table.by_key.get(one.key)
+        if column is None or (one.key, one.value) in covered or len(asked) == MOST_ASKED:
+            continue
+        covered.add((one.key, one.value))
+        # Different numbers that a spreadsheet rounded to the same text have no common answer.
+        if counts[one.key, one.value] == 1 or one.why not in (kinds.LOST, kinds.CUT):
+            asked.append(ValueQuestion(one.key, column.heading, one.value, one.options))
+    return [*asked, *answered]
