@@ -19,6 +19,7 @@ from flask import Flask
 
 from micro_projects import __version__
 from micro_projects.kernel import terminal
+from micro_projects.kernel.import_flags import add_import_flags
 from micro_projects.settings import WrongSetting, from_environment
 
 
@@ -278,26 +279,35 @@ def doctor(as_json: bool, files: bool = False) -> None:
 @click.option("--opening", metavar="YUAN", help="A bank statement's opening balance, if the file has none.")
 @click.option("--closing", metavar="YUAN", help="A bank statement's closing balance, if the file has none.")
 @click.option("--account", default="", metavar="NUMBER", help="The account a bank statement must belong to.")
+@add_import_flags
 def read_file(
-    kind: str, file: IO[bytes], as_json: bool, opening: str | None, closing: str | None, account: str
+    kind: str,
+    file: IO[bytes],
+    as_json: bool,
+    opening: str | None,
+    closing: str | None,
+    account: str,
+    columns: tuple[str, ...] = (),
 ) -> None:
     """Validate an import file without importing it; exit 1 if it has errors."""
-    from micro_projects.cli.validate_import import Asked, answer
+    from micro_projects.cli.validate_import import TABLES, Asked, answer
     from micro_projects.kernel.money import Money
     from micro_projects.kernel.refusal import Refused
-    from micro_projects.tables import LARGEST
+    from micro_projects.tables import LARGEST, Table
+    from micro_projects.web.import_choices import parse_flags
 
     try:
         first, last = (Money.parse(typed) if typed else None for typed in (opening, closing))
     except Refused as wrong:
         raise click.UsageError("--opening and --closing are amounts like 12000.50") from wrong
-    found = answer(kind, file.read(LARGEST + 1), Asked(first, last, account))
+    choices = parse_flags(TABLES.get(kind, Table(())), columns)
+    found = answer(kind, file.read(LARGEST + 1), Asked(first, last, account, choices))
     if as_json:
         click.echo(found.as_json())
     else:
         for row in found.rows:
             click.echo("\t".join(f"{heading} {value}" for heading, value in row.items() if value))
-        for said in (*found.notes, *(f"第 {one['row']} 行：{one['why']}" for one in found.faults)):
+        for said in (*found.notes, *found.format_errors()):
             click.echo(said, err=True)
     sys.exit(1 if found.faults else 0)
 

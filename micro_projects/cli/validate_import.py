@@ -5,21 +5,23 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from typing import Any
 
 from micro_projects.community.people import account_file
 from micro_projects.community.people.roll import rules as roll_rules
-from micro_projects.community.people.roll.table import ROLL
+from micro_projects.community.people.roll.file import read_table
+from micro_projects.community.people.roll.table import ROLL, WITH_HOME
 from micro_projects.community.places import calendar_file, map_rules
 from micro_projects.deliberation.discussion.opinions import price_rows
 from micro_projects.deliberation.discussion.opinions.rules import quantity
 from micro_projects.execution.bank.statements import file as statement_file
+from micro_projects.execution.bank.statements.columns import STATEMENT
 from micro_projects.execution.bank.statements.rules import Line, is_of
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
-from micro_projects.tables import Note, Read, Table, kinds, read, read_workbook
+from micro_projects.tables import Choices, Note, Read, Table, kinds, read, read_workbook
 from micro_projects.tables.reading import EMPTY
 from micro_projects.tables.rows import Fault
 from micro_projects.voting.counting.figures import decimal
@@ -28,6 +30,9 @@ from micro_projects.voting.entry import table as ballot_table
 from micro_projects.voting.paper import marks as paper_marks
 from micro_projects.voting.paper.rules import NOT_A_MARK, WRONG_SERIAL
 from micro_projects.web.formatting import ZONE
+from micro_projects.web.import_commands import suggest_flags
+from micro_projects.web.import_feedback import format_faults
+from micro_projects.web.import_questions import build_column_questions
 
 OTHER_ACCOUNT = N_("这是别的账户（%(account)s）的对账单。")
 OF_ACCOUNT = N_("账号：%(account)s")
@@ -38,11 +43,12 @@ BUDGET = N_("预算：%(budget)s")
 
 @dataclass(frozen=True, slots=True)
 class Asked:
-    """Command-line options for a bank statement: its balances and the expected account."""
+    """Command-line options: a bank statement's balances and expected account, and how to read any table."""
 
     opening: Money | None = None
     closing: Money | None = None
     account: str = ""
+    choices: Choices = field(default_factory=Choices)
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,11 +58,20 @@ class Answer:
     rows: list[dict[str, str]] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     faults: list[dict[str, Any]] = field(default_factory=list)
+    flags: list[str] = field(default_factory=list)
+    """Command-line flags that could settle the errors."""
+    row_faults: Sequence[Fault] = field(default=(), compare=False)
+
+    def format_errors(self) -> list[str]:
+        """Return the errors with identical ones grouped, followed by the flags that could settle them."""
+        return [*format_faults(Fault(one["row"], one["why"]) for one in self.faults), *self.flags]
 
     def as_json(self) -> str:
         """Return the parsed import file's rows, notes and errors as indented JSON."""
         return json.dumps(
-            {"rows": self.rows, "notes": self.notes, "faults": self.faults}, ensure_ascii=False, indent=1
+            {"rows": self.rows, "notes": self.notes, "faults": self.faults, "flags": self.flags},
+            ensure_ascii=False,
+            indent=1,
         )
 
 
@@ -67,10 +82,17 @@ def answer(kind: str, data: bytes, asked: Asked) -> Answer:
     A rejected file is returned as a single error, at row 0 if no line is known.
     """
     try:
-        return KINDS[kind](data, asked)
+        found = KINDS[kind](data, asked)
     except Refused as refused:
         why = "".join(_filled(part, refused.facts) for part in (refused.refusal.why, refused.refusal.next))
-        return Answer(faults=[{"row": refused.facts.get("line", 0), "why": why}])
+        questions = build_column_questions(TABLES[kind], refused, asked.choices) if kind in TABLES else None
+        return Answer(
+            faults=[{"row": refused.facts.get("line", 0), "why": why}], flags=suggest_flags(questions)
+        )
+    if kind not in TABLES or not found.row_faults:
+        return found
+    questions = build_column_questions(TABLES[kind], Read([], [], []), asked.choices, found.row_faults)
+    return replace(found, flags=suggest_flags(questions, found.row_faults))
 
 
 def _filled(why: str, facts: Mapping[str, Any]) -> str:
@@ -87,6 +109,7 @@ def _answer(rows: Sequence[dict[str, Any]], notes: Sequence[Note], faults: Seque
             {"row": one.line, "why": _filled(one.why, one.facts)}
             for one in sorted(faults, key=lambda fault: fault.line)
         ],
+        row_faults=faults,
     )
 
 
@@ -104,9 +127,9 @@ def _by_heading(found: Read, table: Table) -> list[dict[str, Any]]:
     return [{c.heading: row.cells.get(c.key) for c in table.columns} for row in found.rows]
 
 
-def _roll(data: bytes, _: Asked) -> Answer:
+def _roll(data: bytes, asked: Asked) -> Answer:
     """Validate a resident roll file without importing it; return its rows (minors left out), notes and errors."""
-    found = read(read_workbook(data), ROLL)
+    found = read_table(read_workbook(data), asked.choices)
     grids = {row.cells.get("grid", ""): 1 for row in found.rows}
     lines, faults = roll_rules.read(found.rows, grids, datetime.now(ZONE).date())
     faults += roll_rules.without_number(lines)
@@ -125,17 +148,17 @@ def _roll(data: bytes, _: Asked) -> Answer:
 _BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_up"}
 
 
-def _accounts(data: bytes, _: Asked) -> Answer:
+def _accounts(data: bytes, asked: Asked) -> Answer:
     """Validate a staff file without importing it, accepting any area name; return its rows, notes and errors."""
-    found = read(read_workbook(data), account_file.TABLE)
+    found = read(read_workbook(data), account_file.TABLE, asked.choices)
     places = {row.cells["place"]: 1 for row in found.rows}
     _lines, faults = account_file.read(found.rows, places, frozenset())
     return _answer(_by_heading(found, account_file.TABLE), found.notes, [*found.faults, *faults])
 
 
-def _calendar(data: bytes, _: Asked) -> Answer:
+def _calendar(data: bytes, asked: Asked) -> Answer:
     """Validate a working-day calendar file without importing it; return its days, notes and errors."""
-    found = read(read_workbook(data), calendar_file.CALENDAR)
+    found = read(read_workbook(data), calendar_file.CALENDAR, asked.choices)
     days, faults = calendar_file.read(found.rows)
     headings = [column.heading for column in calendar_file.CALENDAR.columns]
     rows = [
@@ -147,7 +170,7 @@ def _calendar(data: bytes, _: Asked) -> Answer:
 
 def _bank(data: bytes, asked: Asked) -> Answer:
     """Validate a bank statement against the balances and account in `asked`; return its lines, notes and errors."""
-    found = statement_file.read(data, datetime.now(ZONE).date(), asked.opening, asked.closing)
+    found = statement_file.read(data, datetime.now(ZONE).date(), asked.opening, asked.closing, asked.choices)
     notes, faults = list(found.notes), list(found.faults)
     for one in found.statements:
         if one.account:
@@ -175,9 +198,9 @@ def _line(line: Line) -> dict[str, Any]:
     }
 
 
-def _ballots(data: bytes, _: Asked) -> Answer:
+def _ballots(data: bytes, asked: Asked) -> Answer:
     """Validate a table of paper ballots (the format of serials and marks); return its rows, notes and errors."""
-    found = ballot_table.table(data)
+    found = ballot_table.table(data, asked.choices)
     rows, faults = [], list(found.faults)
     for row in found.rows:
         marks = paper_marks.tokens(row.cells["marks"])
@@ -204,9 +227,9 @@ def _map(data: bytes, _: Asked) -> Answer:
     return _answer([{"网格编号": grid.code} for grid in made.grids], [], [])
 
 
-def _prices(data: bytes, _: Asked) -> Answer:
+def _prices(data: bytes, asked: Asked) -> Answer:
     """Validate a bill of quantities without importing it; return its priced rows, notes and errors."""
-    found = price_rows.read_prices(read_workbook(data))
+    found = price_rows.read_prices(read_workbook(data), asked.choices)
     rows = [
         {"名称": i.item, "单位": i.unit, "数量": quantity(i.quantity), "单价": i.unit_price, "合价": i.amount}
         for i in (row.cells["row"] for row in found.rows)
@@ -240,3 +263,12 @@ KINDS: Mapping[str, Callable[[bytes, Asked], Answer]] = {
     "prices": _prices,
     "round": _round,
 }
+TABLES: Mapping[str, Table] = {
+    "roll": WITH_HOME,
+    "accounts": account_file.TABLE,
+    "calendar": calendar_file.CALENDAR,
+    "bank": STATEMENT,
+    "ballots": ballot_table.BALLOTS,
+    "prices": price_rows.PRICES,
+}
+"""The columns of those kinds that are tables."""

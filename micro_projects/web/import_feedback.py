@@ -2,36 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import Any, Protocol
+from typing import Any
 
-import click
-from flask import request
 from flask_babel import gettext as _
 from wtforms.validators import ValidationError
 
-from micro_projects.kernel.refusal import Refused
-from micro_projects.tables import Kind, Note, Read, Table
+from micro_projects.tables import Choices, Kind, Note, Read, Table
 from micro_projects.tables.columns import CellError, ColumnFormat
-from micro_projects.tables.rows import Fault
+from micro_projects.tables.rows import Fault, format_rows
+from micro_projects.web.import_choices import TOLD, read_column_choices, told_in
+from micro_projects.web.import_questions import MOST_ASKED, ColumnQuestions, HasUnread, build_column_questions
+
+__all__ = [
+    "MOST_ASKED",
+    "TOLD",
+    "ColumnQuestions",
+    "HasUnread",
+    "build_column_questions",
+    "read_column_choices",
+    "told_in",
+]
 
 FIRST = 5
 """Number of rows in the preview."""
-MOST_ASKED = 30
-"""Maximum number of headings the user is asked to map."""
-
-
-@dataclass(frozen=True, slots=True)
-class ColumnQuestions:
-    """Unrecognised headings and the columns the user can map them to."""
-
-    headings: Sequence[str]
-    columns: Sequence[tuple[str, str]]
-    """Key and heading of each column of the table."""
-    told: Mapping[str, str]
-    """The mapping chosen so far, from heading to column key."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,8 +40,13 @@ class ImportPreview:
     asked: ColumnQuestions | None = None
 
 
-def build_preview(read: Read, table: Table, said: Mapping[str, str] | None = None) -> ImportPreview:
-    """Return the first rows, notes and column questions of a parsed table; `said` is the user's column mapping."""
+def build_preview(
+    read: Read, table: Table, said: Mapping[str, str] | None = None, faults: Sequence[Fault] | None = None
+) -> ImportPreview:
+    """Return the first rows, notes and column questions of a parsed table; `said` holds the user's choices.
+
+    `faults` replaces the table's own, if the importer found more.
+    """
     columns = [column for column in table.columns if column.key in read.written]
     rows = [
         (row.line, [_cell(row.cells[column.key], column.kind) for column in columns])
@@ -53,56 +54,31 @@ def build_preview(read: Read, table: Table, said: Mapping[str, str] | None = Non
     ]
     notes = [note(one) for one in read.notes]
     return ImportPreview(
-        [column.heading for column in columns], rows, notes, build_column_questions(table, read, said or {})
+        [column.heading for column in columns],
+        rows,
+        notes,
+        build_column_questions(table, read, Choices.of(said), faults),
     )
 
 
-def read_column_choices(table: Table) -> dict[str, str]:
-    """Return the submitted mapping from heading to column key; "" means that the column is ignored."""
-    keys = {"", *(column.key for column in table.columns)}
-    said = zip(request.form.getlist("heading"), request.form.getlist("column"), strict=False)
-    return {heading: key for heading, key in said if key in keys}
+def format_faults(faults: Iterable[Fault], sheet: str = "") -> list[str]:
+    """Return row errors as translated lines, one for all the rows that have the same error."""
+    groups: dict[tuple[str, str], tuple[Fault, list[int]]] = {}
+    for one in faults:
+        # The cell's text does not distinguish errors whose message does not quote it.
+        quoted = [value for name, value in one.facts.items() if f"%({name})" in one.why]
+        groups.setdefault((one.why, repr(quoted)), (one, []))[1].append(one.line)
+    return [locate_message(_filled(one.why, one.facts), lines, sheet) for one, lines in groups.values()]
 
 
-TOLD = click.option(
-    "--column",
-    "columns",
-    multiple=True,
-    metavar="HEADING=COLUMN",
-    help="Map a heading in the file to a template column; an empty COLUMN ignores it. Repeatable.",
-)
-
-
-def told_in(table: Table, columns: Sequence[str]) -> dict[str, str]:
-    """Parse ``--column HEADING=COLUMN`` options into a mapping from heading to column key.
-
-    Raises `click.BadParameter` for an invalid one.
-    """
-    keys = {"": "", **{column.heading: column.key for column in table.columns}}
-    said = {}
-    for one in columns:
-        heading, _, column = one.rpartition("=")
-        if not heading or column not in keys:
-            raise click.BadParameter(f"{one}: not HEADING=COLUMN with one of {', '.join(filter(None, keys))}")
-        said[heading] = keys[column]
-    return said
-
-
-class HasUnread(Protocol):
-    """A parse result that reports unrecognised headings."""
-
-    @property
-    def unread(self) -> Sequence[str]:
-        """Return the unrecognised headings."""
-
-
-def build_column_questions(
-    table: Table, found: HasUnread | Refused, said: Mapping[str, str]
-) -> ColumnQuestions | None:
-    """Return the unrecognised or already mapped (`said`) headings to ask the user about, or None if there are none."""
-    unread = found.facts.get("headings", ()) if isinstance(found, Refused) else found.unread
-    headings = list(dict.fromkeys((*said, *unread)))[:MOST_ASKED]
-    return ColumnQuestions(headings, [(c.key, c.heading) for c in table.columns], said) if headings else None
+def locate_message(why: str, lines: Iterable[int], sheet: str = "") -> str:
+    """Prefix a translated message with its sheet and rows; row 0 stands for the whole sheet."""
+    rows = format_rows(sorted(set(lines) - {0}))
+    if rows and sheet:
+        return str(_("“%(sheet)s”第 %(rows)s 行：%(why)s", sheet=sheet, rows=rows, why=why))
+    if sheet:
+        return str(_("“%(sheet)s”：%(why)s", sheet=sheet, why=why))
+    return str(_("第 %(rows)s 行：%(why)s", rows=rows, why=why)) if rows else why
 
 
 def fault(fault: Fault) -> str:

@@ -1,4 +1,4 @@
-"""Storage for duplicate submission detection (see `idempotency`)."""
+"""Storage for duplicate submission detection (`idempotency`) and import mappings (`import_memory`)."""
 
 from datetime import datetime
 
@@ -17,3 +17,15 @@ class SentForm(Base):
 
     digest: Mapped[bytes] = mapped_column(primary_key=True)
     at: Mapped[datetime] = mapped_column(index=True)
+
+
+class ImportMapping(Base):
+    """How a user mapped a file's columns and values, proposed again for a file with the same headings."""
+
+    __tablename__ = "import_mapping"
+
+    scope: Mapped[str] = mapped_column(primary_key=True)
+    """The area and the kind of table."""
+    signature: Mapped[str] = mapped_column(primary_key=True)
+    choices: Mapped[str]
+    used_at: Mapped[datetime]

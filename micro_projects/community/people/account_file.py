@@ -95,6 +95,7 @@ def read(
     `taken` holds existing logins, and `grids` maps grid ids to community ids.
     """
     words = {**{key: key for key in ROLES}, **{name: key for key, name in ROLES.items()}}
+    roles, areas = [name for key, name in ROLES.items() if key not in BY_SEATS], list(places)
     good: list[RoleLine] = []
     faults: list[Fault] = []
     first: dict[tuple[str, str], tuple[str, int]] = {}
@@ -113,11 +114,14 @@ def read(
             _otherwise(first, _TWO_NAMES, number, plain(name), row.line),
             (role not in words, _ROLE, {"role": role[:40]}),
             (words.get(role) in BY_SEATS, _SEAT, {"role": role[:40]}),
-            (place not in places, _PLACE, {"place": place[:40], "known": "、".join([*places][:40])}),
+            (place not in places, _PLACE, {"place": place[:40], "known": "、".join(areas[:40])}),
             (from_on is None or (until_on is None and bool(cells.get("until"))), _DAY, {}),
             (bool(from_on and until_on and until_on < from_on), _TERM, {}),
         )
-        wrong = [Fault(row.line, why, facts) for bad, why, facts in checks if bad]
+        unknown = {_ROLE: ("role", role, roles), _PLACE: ("place", place, areas)}
+        wrong = [
+            Fault(row.line, why, facts, *unknown.get(why, ("", "", ()))) for bad, why, facts in checks if bad
+        ]
         faults += wrong
         if not wrong and from_on is not None:
             told = (number, cells.get("phone", ""))

@@ -31,15 +31,16 @@ from micro_projects.community.people.roll import comparing, renewal_actions, ren
 from micro_projects.community.people.roll import file as roll_file
 from micro_projects.community.people.roll.chain import Chain
 from micro_projects.community.people.roll.comparison_rules import MOVED
-from micro_projects.community.people.roll.table import ROLL
+from micro_projects.community.people.roll.table import WITH_HOME
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.tables.rows import Fault
 from micro_projects.web.context import now
+from micro_projects.web.import_commands import explain_refusal, report_reading, stop_at_faults
 from micro_projects.web.import_feedback import TOLD, note, told_in
-from micro_projects.web.import_feedback import fault as said
+from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
 MOST_SLIPS = 2_000
@@ -61,12 +62,19 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
     """Import a resident roll from FILE (XLSX, CSV). If any row is invalid, list the errors and import nothing."""
     require_own_key()
     place = places.named(community)
-    checked = roll_file.read(place, _read(file), now(), told_in(ROLL, columns))
-    if checked.shown:
-        _say(checked.shown.notes)
-    _stop_at(checked.faults)
+    choices = told_in(WITH_HOME, columns, place.code)
+    with explain_refusal(WITH_HOME):
+        checked = roll_file.read(place, _read(file), now(), choices)
+    assert checked.shown and checked.shown.asked
+    asked = checked.shown.asked
+    _say(checked.shown.notes)
+    stop_at_faults(checked.faults, asked)
+    if whole and not choices.hidden and any(one.has_hidden_rows for one in asked.layouts):
+        raise click.UsageError(
+            "--whole would remove the people in hidden rows: add --hidden-rows skip or --hidden-rows read"
+        )
     compared = comparing.renewal(place, checked.lines)
-    _stop_at(compared.comparison.faults)
+    stop_at_faults(compared.comparison.faults, asked)
     _say([note(one) for one in (*compared.guesses(), *compared.doubts())])
     with click.progressbar(length=1, label="Written, in force when all are", file=sys.stderr) as bar:
 
@@ -84,6 +92,7 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
             arrivals=lambda _: True,
             chain=Chain(CLOCK_ACTOR, place, report=report),
         )
+    remember_choices(WITH_HOME, choices, asked.layouts, place.code)
     found = ready.renewal.comparison
     gone = "left" if whole or not found.gone else "not in the file and kept (--whole takes them off)"
     told = {
@@ -147,7 +156,9 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
 def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dict[RoleLine, int]]:
     """Parse a staff file, exiting on errors; return its lines, and the person id for each line already imported."""
     table = account_file.TABLE
-    read = tables.read(tables.read_workbook(_read(file)), table, told_in(table, columns))
+    choices = told_in(table, columns)
+    with explain_refusal(table):
+        read = tables.read(tables.read_workbook(_read(file)), table, choices)
     known = _known_places()
     grids = {one.id: one.parent_id or 0 for one in places.below([""]) if one.level == "grid"}
     good, _ = account_file.read(read.rows, known, frozenset(), grids)
@@ -161,8 +172,8 @@ def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dic
         for row in read.rows
         if row.cells.get("national_id") in strangers
     ]
-    _say([note(one) for one in read.notes])
-    _stop_at(sorted([*read.faults, *faults], key=lambda fault: fault.line))
+    report_reading(table, read, [*read.faults, *faults])
+    remember_choices(table, choices, read.layouts)
     return lines, there
 
 
@@ -281,14 +292,6 @@ def _say(notes: Sequence[str]) -> None:
     """Print each note to stderr."""
     for one in notes:
         click.echo(one, err=True)
-
-
-def _stop_at(faults: list[Fault]) -> None:
-    """Print an import file's row errors to stderr and exit with code 2, if there are any."""
-    for fault in faults:
-        click.echo(said(fault), err=True)
-    if faults:
-        sys.exit(2)
 
 
 COMMANDS = (roll, people)

@@ -78,7 +78,7 @@ def read(rows: Sequence[Row]) -> tuple[list[Day], list[Fault]]:
         on, provisional = row.cells["date"], bool(row.cells.get("provisional"))
         source = row.cells.get("source") or years.get(on.year, ("",))[0]
         if not source:
-            faults.append(Fault(row.line, _SOURCE))
+            faults.append(Fault(row.line, _SOURCE, key="source"))
         if on in seen:
             faults.append(Fault(row.line, _TWICE, {"other": seen[on]}))
         seen.setdefault(on, row.line)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -21,6 +20,8 @@ from micro_projects.community.places import (
 from micro_projects.community.places.coordinates import SYSTEMS
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web import import_feedback as said
+from micro_projects.web.import_commands import explain_refusal, report_reading
+from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
 
@@ -52,7 +53,7 @@ def import_calendar(
         days = holiday_notice.read(book.text, year)
         changes = calendar_file.laid_over(days, standing, whole_years=True, partly=[year - 1])
     else:
-        days = _read_table(book, columns)
+        days = _read_table(book, columns, remember=not check)
         changes = calendar_file.laid_over(days, standing, whole_years=whole_years)
     _say(changes)
     if check:
@@ -64,16 +65,16 @@ def import_calendar(
     click.echo(f"calendar edition {version.id}: {', '.join(map(str, years))}")
 
 
-def _read_table(book: tables.Workbook, columns: Sequence[str]) -> list[calendar_file.Day]:
+def _read_table(book: tables.Workbook, columns: Sequence[str], *, remember: bool) -> list[calendar_file.Day]:
     """Parse a calendar table, printing its notes and exiting on errors."""
-    read = tables.read(book, calendar_file.CALENDAR, said.told_in(calendar_file.CALENDAR, columns))
+    table = calendar_file.CALENDAR
+    choices = said.told_in(table, columns)
+    with explain_refusal(table):
+        read = tables.read(book, table, choices)
     days, faults = calendar_file.read(read.rows)
-    for one in read.notes:
-        click.echo(said.note(one), err=True)
-    for fault in sorted([*read.faults, *faults], key=lambda fault: fault.line):
-        click.echo(said.fault(fault), err=True)
-    if read.faults or faults:
-        sys.exit(2)
+    report_reading(table, read, [*read.faults, *faults])
+    if remember:
+        remember_choices(table, choices, read.layouts)
     return days
 
 

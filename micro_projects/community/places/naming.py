@@ -43,6 +43,12 @@ def usual(level: str, name: str) -> str:
     return plain + _USUAL[level].split()[0] if level in _USUAL and plain == bare(level, plain) else plain
 
 
+def shorten_grid(name: str, community: str) -> str:
+    """Return a grid's name in standard form, without its community's: 桃源社区2网格, 02 → 第2网格."""  # zh only
+    own = re.sub(rf"^{re.escape(bare('community', community))}(?:社区|村)?[-·]?", "", name) or name  # zh only
+    return usual("grid", own if "网格" in own else f"{own}网格")  # zh only
+
+
 def _number(said: str) -> int:
     """Parse digits or a Chinese numeral below 100."""
     if said.isdecimal():
@@ -84,7 +90,8 @@ class Names:
                 for name in _also(LEVELS[len(key) - 1], key[-1]):
                     short[name].append(key)
             else:
-                short[usual("grid", key[-1])].append(key)
+                for name in {usual("grid", key[-1]), shorten_grid(key[-1], key[-2])}:
+                    short[name].append(key)
 
     def found(self, typed: str, under: Key = ()) -> Sequence[Key]:
         """Return the areas below `under` that match `typed`, trying the code, own name, joined names and short name

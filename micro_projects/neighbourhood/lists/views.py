@@ -28,9 +28,10 @@ from micro_projects.web.import_feedback import (
     ImportPreview,
     build_column_questions,
     build_preview,
-    fault,
+    format_faults,
     read_column_choices,
 )
+from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.preview import SEEN, Unseen, publish
 
 MOST_FAULTS = 100
@@ -137,7 +138,7 @@ def bring_post(place: str, kind: str) -> Any:
         return _choosing(here, kind, form, asked=left, token=token), refused.refusal.status
     understood = build_preview(read, sheet, said)
     if read.faults:
-        faults = [fault(one) for one in read.faults]
+        faults = format_faults(read.faults, read.sheet)
         return _choosing(here, kind, faults=faults, asked=understood.asked, token=token), 422
     return _taken_over(here, kind, [Entry(**row.cells) for row in read.rows], form, understood, token)
 
@@ -169,6 +170,7 @@ def _taken_over(
         form.file.errors = format_refusal_lines(refused)
         return _choosing(here, kind, form), refused.refusal.status
     pending_files.drop(token)
+    remember_choices(TABLES[kind], read_column_choices(TABLES[kind]))
     return redirect(url_for("neighbourhood.list_page", place=here.code, kind=kind), 303)
 
 

@@ -22,6 +22,7 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
 MOST_FAULTS = 500
@@ -60,7 +61,8 @@ def paper_upload_check(code: str) -> Any:
     except Refused as refused:
         asked = import_feedback.build_column_questions(paper_table.BALLOTS, refused, said)
         return _upload(round_, form, refused, asked, file), refused.refusal.status
-    faults = [import_feedback.fault(fault) for fault in checked.faults]
+    asked = checked.shown.asked if checked.shown else None
+    faults = import_feedback.format_faults(checked.faults, asked.sheet if asked else "")
     token = pending_files.keep(checked.kept(), _purpose(round_)) if checked.good else ""
     shown = page(
         "paper_upload_check.html",
@@ -68,6 +70,7 @@ def paper_upload_check(code: str) -> Any:
         form=ConfirmForm(formdata=None, token=token),
         faults=faults[:MOST_FAULTS],
         more=len(faults) - MOST_FAULTS,
+        wrong=len({fault.line for fault in checked.faults}),
         good=len(checked.good),
         shown=checked.shown,
         file=file,
@@ -85,6 +88,7 @@ def paper_upload_confirm(code: str) -> Any:
     with begin_write() as at:
         paper_entry_actions.enter_file(get_actor(), round_, good, at)
     pending_files.drop(token)
+    remember_choices(paper_table.BALLOTS, import_feedback.read_column_choices(paper_table.BALLOTS))
     return redirect(url_for("voting.paper_differences", code=code), 303)
 
 

@@ -56,7 +56,11 @@ class ItemsField(RowsField):
         except Refused as refused:
             self.asked = import_feedback.build_column_questions(PRICES, refused, said)
             raise StopValidation(format_refusal(refused)) from refused
-        self.asked = import_feedback.build_column_questions(PRICES, found, said)
+        guessed = any(column.guessed for layout in found.layouts for column in layout.columns)
+        if said or guessed:
+            self.asked = import_feedback.build_column_questions(PRICES, found, said)
+        if guessed:  # this form has no preview in which to check a guess
+            raise StopValidation(import_feedback.note(found.notes[0]))
         self.items = [row.cells["row"] for row in found.rows]
         if found.faults:
             raise StopValidation(import_feedback.fault(found.faults[0]))

@@ -116,7 +116,9 @@ def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> Read:
             faults.append(Fault(row.line, OTHER_AMOUNT, {"amount": str(item.amount), "typed": str(said)}))
         else:
             rows.append(Row(row.line, {**cells, "row": item}))
-    return Read(rows, found.notes, sorted(faults, key=lambda fault: fault.line), found.written)
+    return Read(
+        rows, found.notes, sorted(faults, key=lambda fault: fault.line), found.written, layouts=found.layouts
+    )
 
 
 def _without_headings(book: Workbook) -> Read:
