@@ -23,6 +23,7 @@ from micro_projects.proposals.proposal import actions, page_queries, queries, ru
 from micro_projects.proposals.proposal.forms import AppealForm, DraftForm, PlainForm, SecondForm, fill_from
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker, require_author
+from micro_projects.proposals.proposal.one_step import ProposalForm, finish_draft
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import showing as similar_showing
@@ -66,8 +67,9 @@ def submitted_meanwhile() -> Any:
 @allow("proposal.draft")
 def new(place: str, year: Slug) -> Any:
     """Show the form for a new draft, optionally prefilled from an earlier one."""
-    actions.require_opened(cycles.cycle(place, year))
-    form = DraftForm(resident=request.args.get("resident"))
+    cycle = cycles.cycle(place, year)
+    actions.require_opened(cycle)
+    form = ProposalForm(cycle.place_id, resident=request.args.get("resident"))
     if again := request.args.get("again"):
         earlier = queries.by_code(again)
         require_author(get_actor(), earlier)
@@ -80,25 +82,20 @@ def new(place: str, year: Slug) -> Any:
 @bp.post("/c/<place>/<cycle:year>/proposals/new")
 @allow("proposal.draft")
 def new_post(place: str, year: Slug) -> Any:
-    """Create a draft, then redirect to it or, with the "next" button, to the submission page."""
-    form, cycle = DraftForm(), cycles.cycle(place, year)
+    """Create a proposal and submit it, or keep it as a draft."""
+    cycle = cycles.cycle(place, year)
+    form = ProposalForm(cycle.place_id)
     if form.prices.data:
+        form.photos.validate(form)  # stores them, so that they need not be chosen again
         return _draft_page(form, place, year, told=_prices(form, cycle.path))
     if not form.sound():
         return _draft_page(form, place, year), 422
 
-    def begin(at: datetime) -> Proposal:
-        """Create the draft, and record that similar proposals were shown if the user continues."""
-        made = _draft(form, cycle, at)
-        if form.go_on.data:
-            actions.show_similar(get_actor(), made, at)
-        return made
-
     return handle_form(
         None,
-        begin,
+        lambda at: finish_draft(get_actor(), _draft(form, cycle, at), form, at),
         lambda refused: _draft_page(form, place, year, format_refusal_lines(refused)),
-        lambda made: _after(form, made.code),
+        str,
         within=begin_create,
     )
 
@@ -119,11 +116,6 @@ def _draft(form: DraftForm, cycle: Any, at: Any) -> Proposal:
 def _resident(typed: str | None, place_id: int) -> RollEntry | None:
     """Return the roll entry identified by the typed text, or None if nothing was typed."""
     return queries.entry_typed(typed, place_id) if typed else None
-
-
-def _after(form: DraftForm, code: str) -> str:
-    """Return the URL to go to after saving a draft: the submission page or the proposal."""
-    return url_for("proposals.submitting", code=code) if form.go_on.data else address(code)
 
 
 def _prices(form: DraftForm, path: str) -> Any:
@@ -157,7 +149,9 @@ def _draft_page(form: Any, place: str, year: Slug, extra: Any = (), told: Any = 
 def edit(code: str) -> Any:
     """Show the edit form for the user's draft."""
     proposal = _own_draft(code)
-    form = DraftForm(organisation=proposal.organisation, survey_answers=proposal.survey_answers)
+    form = ProposalForm(
+        proposal.place_id, organisation=proposal.organisation, survey_answers=proposal.survey_answers
+    )
     fill_from(form, queries.text_of(queries.draft(proposal.id)))
     return _edit_page(form, proposal)
 
@@ -165,32 +159,32 @@ def edit(code: str) -> Any:
 @bp.post("/proposals/<code>/edit")
 @allow("proposal.edit")
 def edit_post(code: str) -> Any:
-    """Save a draft, then redirect to it or, with the "next" button, to the submission page."""
-    form, proposal = DraftForm(), queries.by_code(code)
+    """Save a draft, and submit it if asked."""
+    proposal = queries.by_code(code)
+    form = ProposalForm(proposal.place_id)
     require_author(get_actor(), proposal)
     if late.unsent(proposal, now()):
         return late.page(form.words(), queries.cycle_of(proposal), now(), proposal)
     require(proposal.state == "draft", rules.NO_PROPOSAL)
     if form.prices.data:
+        form.photos.validate(form)  # stores them, so that they need not be chosen again
         return _edit_page(form, proposal, told=_prices(form, proposal.path))
     if not form.sound():
         return _edit_page(form, proposal), 422
 
-    def save(at: datetime) -> None:
-        """Save the draft, and record that similar proposals were shown if the user continues."""
+    def save(at: datetime) -> str:
+        """Save the draft and return the next URL."""
         organisation, answers = form.organisation.data or "", form.survey_answers.data
         actions.edit(
             get_actor(), proposal, form.words(), at, organisation=organisation, survey_answers=answers
         )
-        if form.go_on.data:
-            actions.show_similar(get_actor(), proposal, at)
+        return finish_draft(get_actor(), proposal, form, at)
 
     return handle_form(
         None,
         save,
         lambda refused: _edit_page(form, proposal, format_refusal_lines(refused)),
-        _after(form, code),
-        within=begin_write,
+        str,
     )
 
 
@@ -209,6 +203,7 @@ def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), told: Any =
         p=proposal,
         told=told,
         copied_from=sheet.copied_from,
+        photos=[file for _number, file in photo_queries.of(proposal.id)] if sheet.has_photos else [],
     )
 
 

@@ -18,15 +18,17 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.web.access import may
 
-_QUIET = ("submitted", "seconded", "not_seconded", "screened_in", "screened_out")
+_EARLY = ("pooled", "submitted", "seconded", "not_seconded", "screened_in", "screened_out")
 _URGENT = ("urgent", "ratified", "not_ratified")
 _WITH_CONDITIONS = (*condition_rules.OPEN, "on_ballot")
 
 
 def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
-    """Render the discussion section of a proposal's page; empty if the proposal never reached discussion."""
-    if not proposal.is_public or proposal.state in (*_QUIET, *_URGENT):
+    """Render the discussion section of a proposal's page; empty for a draft or an urgent project."""
+    if not proposal.is_public or proposal.state in _URGENT:
         return Markup("")
+    if proposal.state in _EARLY:
+        return _render_comments(proposal, now)
     own = actor is not None and (actor.person_id == proposal.author_id or is_worker(actor, proposal.path))
     speaking = rules.may_speak(proposal.state)
     known, cycle = page_queries.glance(proposal, now), proposals.cycle_of(proposal)
@@ -53,10 +55,23 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
             kinds=opinion_rules.KINDS,
             verdicts=opinion_rules.VERDICTS,
             speaking=speaking,
+            commenting=rules.may_comment(proposal.state),
             may_amend=own and speaking,
             may_merge=own and proposal.state == "deliberating",
             may_opine=speaking and may(actor, "deliberation.opinion", proposal.place_id, proposal.path),
             may_quote=speaking and may(actor, "deliberation.quotation", proposal.place_id, proposal.path),
+        )
+    )
+
+
+def _render_comments(proposal: Proposal, now: datetime) -> Markup:
+    """Render the link to a proposal's comments; empty if there are none and none can be added."""
+    comments, commenting = page_queries.glance(proposal, now).said.comments, rules.may_comment(proposal.state)
+    if not (comments or commenting):
+        return Markup("")
+    return Markup(  # nosec B704 - a template of ours, escaped there
+        render_template(
+            "deliberation/discussion/_comments.html", p=proposal, comments=comments, commenting=commenting
         )
     )
 

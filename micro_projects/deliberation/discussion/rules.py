@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.proposals.proposal.rules import OPEN_TO_SUPPORT
 
 LONGEST_ANSWER = 2000
 AGENDA_DAYS = 5
@@ -15,7 +16,7 @@ AGENDA_DAYS = 5
 NOT_DELIBERATING = Refusal(
     "not_deliberating",
     N_("这件提案现在不在商议中。"),
-    N_("商议期内才能评论、提问和修改；已经写下的都留着，可以查看。"),
+    N_("提问和修改只在商议期内，评论到列入表决为止；已经写下的都留着，可以查看。"),
 )
 EMPTY_TEXT = Refusal("empty_text", N_("还没有写内容。"), N_("请写一两句话再提交。"), 422)
 TEXT_TOO_LONG = Refusal(
@@ -122,6 +123,11 @@ CHOICES: Mapping[str, str] = {
 """Maps a motion's outcome to the proposal's state transition (P8)."""
 
 
+def may_comment(state: str) -> bool:
+    """Return whether a proposal in this state accepts comments: from publication until the ballot."""
+    return state in OPEN_TO_SUPPORT
+
+
 def may_speak(state: str, speaking: Collection[str] = ("deliberating", "deferred")) -> bool:
-    """Return whether a proposal in this state accepts comments and questions."""
+    """Return whether a proposal in this state accepts questions, opinions and amendments."""
     return state in speaking

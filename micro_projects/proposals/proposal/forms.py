@@ -26,7 +26,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.spoken_money import parse_estimate
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
-from micro_projects.proposals.proposal.text_fields import NEEDED, SAID, Text
+from micro_projects.proposals.proposal.text_fields import NEEDED, OPEN_TO_STAFF, SAID, Text
 from micro_projects.web.errors import format_refusal
 from micro_projects.web.forms import (
     Form,
@@ -131,12 +131,15 @@ class DraftForm(WordsForm):
     )
     save = SubmitField(_l("保存草稿"))
     prices = SubmitField(_l("看看类似的花了多少钱"))
+    send = SubmitField(_l("提交提案"))
     go_on = SubmitField(_l("下一步：看相似提案"))
+
+    NEEDED = tuple(name for name in WordsForm.NEEDED if name not in OPEN_TO_STAFF)
 
     def sound(self) -> bool:
         """Validate the form; when continuing to submission, also require every field. Return whether it is valid."""
         valid = self.validate()
-        return (not self.go_on.data or self.complete()) and valid
+        return (not (self.go_on.data or self.send.data) or self.complete()) and valid
 
 
 class SecondForm(Form):

@@ -81,7 +81,7 @@ LIMIT_REACHED = Refusal(
 SIMILAR_NOT_SHOWN = Refusal(
     "similar_not_shown",
     N_("提交前要先看一看有没有相似的提案。"),
-    N_("请打开草稿，点“下一步：看相似提案”，看过后再提交。"),
+    N_("请打开草稿，从那里提交。"),
 )
 SURVEY_NEEDED = Refusal(
     "survey_needed",
@@ -211,7 +211,8 @@ def same_text(hashes: Iterable[bytes | None]) -> bool:
 
 
 BEFORE_BALLOT = ("submitted", "seconded", "screened_in", "deliberating", "deferred", "advanced")
-UNSCREENED = ("submitted", "seconded")
+OPEN_TO_SUPPORT = ("pooled", *BEFORE_BALLOT)
+"""States in which residents can second and comment."""
 DEFERRALS = ("proposal.defer", "proposal.defer_again")
 UNDER_WAY = ("screened_in", "deliberating", "advanced")
 """States that a repeat round can still take up, and that cannot be carried over."""

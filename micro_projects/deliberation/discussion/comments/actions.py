@@ -33,7 +33,7 @@ def comment(
     entry: RollEntry | None = None,
     photo: Prepared | None = None,
 ) -> Comment:
-    """Post and return a comment on a proposal under discussion, and notify the proposal's author.
+    """Post and return a comment on a proposal, and notify the proposal's author.
 
     A community worker passes a resident's roll `entry` to post on their behalf.
     """
@@ -79,7 +79,7 @@ def revise(
     permit(by, "deliberation.revise", proposal.place_id, proposal.path)
     require(comment.proposal_id == proposal.id, own_rules.NO_COMMENT)
     require(by.person_id == comment.author_id, own_rules.NOT_OWN)
-    require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
+    require(rules.may_comment(proposal.state), rules.NOT_DELIBERATING)
     require(not queries.is_hidden(comment.id), own_rules.COMMENT_HIDDEN)
     words = clean_contribution(words, own_rules.LONGEST)
     newest = queries.newest_text(comment.id)
@@ -106,7 +106,7 @@ def _say(
     """Store and return a comment or reply; raises `Refused` if discussion is closed or the posting limit is
     reached.
     """
-    require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
+    require(rules.may_comment(proposal.state), rules.NOT_DELIBERATING)
     words = clean_contribution(words, own_rules.LONGEST)
     speaker = speaker_of(by, proposal, entry)
     pack = proposals.cycle_of(proposal).pack

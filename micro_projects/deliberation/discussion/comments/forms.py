@@ -44,6 +44,11 @@ class SayingForm(Form):
         _l("代哪位居民发言"), [Optional(), at_most(80)], description=_FOR_WHOM, filters=[to_half_width]
     )
 
+    def drop_questions(self) -> None:
+        """Offer only comments: questions bind staff to a deadline, and belong to deliberation."""
+        self.stance.choices = [SelectChoice(k, _l(comment_rules.STANCES[k])) for k in comment_rules.OFFERED]
+        self.stance.description = ""
+
     @property
     def asks(self) -> str:
         """The role that the question is addressed to, or an empty string for a comment."""

@@ -99,6 +99,8 @@ def discussion_page(code: str, form: SayingForm, extra: Any = ()) -> str:
     """Render a proposal's discussion page with `form` and its error messages `extra`."""
     actor, sheet = get_actor_or_none(), _open_sheet(code)
     p, viewer = sheet.proposal, actor.person_id if actor else None
+    if not rules.may_speak(p.state):
+        form.drop_questions()
     chosen = request.args.get("stance", "")
     stance = "" if chosen == NO_STANCE else chosen if chosen in own_rules.STANCES and chosen else None
     rows = queries.threads(p.id, paging.after_id(), paging.SIZE + 1, viewer, stance)
@@ -149,6 +151,7 @@ def _around(
         "sheet": sheet,
         "p": p,
         "speaking": rules.may_speak(p.state),
+        "commenting": rules.may_comment(p.state),
         "listed": actor is not None and actor.roll_entry(p.place_id) is not None,
         "worker": actor is not None and is_worker(actor, p.path),
         "viewer": actor.person_id if actor else None,
@@ -251,7 +254,7 @@ def _revise_page(
         comment=comment,
         token=token,
         form=form,
-        open=rules.may_speak(sheet.proposal.state),
+        open=rules.may_comment(sheet.proposal.state),
         correcting=own_rules.is_correction(comment.at, now()),
         until=own_rules.edited_until(comment.at),
         extra=list(extra),

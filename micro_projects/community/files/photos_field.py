@@ -1,0 +1,61 @@
+"""A form field for several photos at once."""
+
+from __future__ import annotations
+
+from typing import Any, NamedTuple
+
+from flask import request
+from flask_babel import gettext as _
+from werkzeug.datastructures import FileStorage
+from wtforms import MultipleFileField
+
+from micro_projects.community.files import storage
+from micro_projects.community.files.forms import PhotoField
+from micro_projects.community.files.preparing import Prepared, prepare_photo
+from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.text import clean_line
+from micro_projects.web import preview
+from micro_projects.web.errors import format_refusal
+
+
+class Upload(NamedTuple):
+    """A stored photo, with the (name, value) of the input that carries it when the form is shown again."""
+
+    filename: str
+    photo: Prepared
+    carried: tuple[str, str] | None
+
+
+class PhotosField(MultipleFileField):  # type: ignore[misc]  # the library has no types
+    """Up to `limit` photos. Validation stores them in `uploads`; one bad file does not lose the others."""
+
+    def __init__(self, label: Any = None, *, limit: int, **kwargs: Any) -> None:
+        """Create the field."""
+        super().__init__(label, render_kw={"accept": PhotoField.accepts}, **kwargs)
+        self.limit = limit
+        self.uploads: list[Upload] = []
+
+    def pre_validate(self, form: Any) -> None:
+        """Take over the photos of an earlier submission, then store the new ones."""
+        for name in (f"{self.name}-{n}" for n in range(self.limit)):
+            known = preview.kept_file(name)
+            if known and storage.store().parts(known["token"]):
+                self._keep(known.pop("filename"), Prepared.again(known))
+            elif request.form.get(name + preview.KEPT):
+                self.errors.append(_("先前选的文件放得太久，已经不在了；请重新选择。"))
+        files = [file for file in self.data or () if isinstance(file, FileStorage) and file]
+        room = self.limit - len(self.uploads)
+        if len(files) > room:
+            self.errors.append(_("最多上传 %(most)d 张照片。", most=self.limit))
+        for file in files[:room]:
+            filename = clean_line(file.filename or "")[-60:]
+            try:
+                self._keep(filename, prepare_photo(file.stream))
+            except Refused as refused:
+                self.errors.append(filename + _("：") + format_refusal(refused))
+
+    def _keep(self, filename: str, photo: Prepared) -> None:
+        """Add a stored photo and sign it for redisplay."""
+        name = f"{self.name}-{len(self.uploads)}"
+        preview.keep_file(name, {**photo.known(), "filename": filename})
+        self.uploads.append(Upload(filename, photo, preview.carried(name)))
