@@ -23,6 +23,7 @@ _JOINER = "\u200d"
 _SELECTORS = re.compile("[\ufe00-\ufe0f\U000e0100-\U000e01ef]")
 _ORDINARY = re.compile("[ -~\u4e00-\u9fff\u3001\u3002\uff08\uff09\uff0c\uff1a\uff1b]*")
 _BREAKS = re.compile("\r\n|[\r\x0b\x0c\x85\u2028\u2029]")
+_WORD_BULLET = re.compile("^[\uf020-\uf0ff] ")  # Word's list markers are private characters of a symbol font
 _LIKE_DIGITS = "¹²³¼-¾\u2070\u2074-\u2079\u2080-\u2089\u2150-\u215f\u2189①-⒛⓪㉑-㉟㊱-㊿"
 _BESIDE_DIGITS = re.compile(
     rf"((?<=[\d.{_LIKE_DIGITS}])[{_LIKE_DIGITS}]|[{_LIKE_DIGITS}](?=[\d{_LIKE_DIGITS}]))"
@@ -46,7 +47,7 @@ def clean_line(typed: str) -> str:
 
 def clean_paragraphs(typed: str) -> str:
     """Apply `clean_line` to each line, collapsing runs of blank lines and trimming them at both ends."""
-    lines = [clean_line(one) for one in _BREAKS.sub("\n", typed).split("\n")]
+    lines = [_WORD_BULLET.sub("• ", clean_line(one)) for one in _BREAKS.sub("\n", typed).split("\n")]
     return re.sub(r"\n{3,}", "\n\n", "\n".join(lines)).strip("\n")
 
 

@@ -52,6 +52,14 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
             """Return cached translations; Flask-WTF would reload its file on every request."""
             return _messages(language())
 
+        def render_field(self, field: Any, render_kw: dict[str, Any]) -> Any:
+            """Render a length limit for `text_counter.js`, because ``maxlength`` cuts pasted text silently."""
+            is_text = field.type in ("StringField", "TextAreaField", "RowsField", "AltField")
+            if is_text and self.csrf and field.flags.maxlength and "maxlength" not in render_kw:
+                g.has_text_limit = True
+                render_kw = render_kw | {"maxlength": False, "data-limit": field.flags.maxlength}
+            return super().render_field(field, render_kw)
+
         def bind_field(self, form: Any, unbound_field: Any, options: dict[str, Any]) -> Any:
             """Bind a form field, adding its text-cleaning filter and remembering long text fields for redisplay
             after an error.
