@@ -24,7 +24,9 @@ class SignIn(Form):
     """The sign-in form."""
 
     login = StringField(
-        _l("账号"), [required(_l("请填写账号。")), at_most(80)], render_kw={"autocomplete": "username"}
+        _l("手机号或账号"),
+        [required(_l("请填写手机号或账号。")), at_most(80)],
+        render_kw={"autocomplete": "username"},
     )
     password = PasswordField(
         _l("密码"),

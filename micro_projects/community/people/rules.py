@@ -34,6 +34,12 @@ WRONG_SIGN_IN = Refusal(
     N_("请核对后再试；忘记密码，点下面的“注册 · 忘记密码”。"),
     422,
 )
+AMBIGUOUS_PHONE = Refusal(
+    "ambiguous_phone",
+    N_("这个手机号有几个人在用，分不出是哪一位。"),
+    N_("请改填账号；忘了账号，请问社区窗口。"),
+    422,
+)
 WAIT = Refusal(
     "wait",
     N_("尝试登录的次数太多，为保护您的账号需要稍等。"),

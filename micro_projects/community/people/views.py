@@ -12,9 +12,11 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import ChangePassword, SignIn
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.sign_in import two_step_views
+from micro_projects.community.people.sign_in.phone_queries import list_accounts_by_phone
 from micro_projects.community.people.sign_in.sessions import SignedIn
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
+from micro_projects.tables.kinds import compact, telephone
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
@@ -57,11 +59,16 @@ def sign_in_post() -> Any:
 
 
 def _checked(form: SignIn) -> Account:
-    """Return the account for the form's login and password. Raises `Refused` if they are wrong or rate-limited."""
-    account = queries.account(form.login.data)
-    require(two_step_views.tried(form.login.data, account, form.password.data), rules.WRONG_SIGN_IN)
-    assert account is not None
-    return account
+    """Return the account for the login or phone number and the password. Raises `Refused` if wrong or rate-limited."""
+    login, named = form.login.data, queries.account(form.login.data)
+    accounts = [named] if named else []
+    if phone := telephone(compact(login)):
+        accounts += [one for one in list_accounts_by_phone(phone) if one is not named]
+        login = "".join(filter(str.isdigit, phone))  # all spellings share one rate limit
+    matching = two_step_views.match_password(login, accounts, form.password.data)
+    require(matching, rules.WRONG_SIGN_IN)
+    require(len(matching) == 1 or matching[0] is named, rules.AMBIGUOUS_PHONE)
+    return matching[0]
 
 
 @bp.post("/sign-out")
@@ -92,6 +99,7 @@ def account() -> Any:
     page = render_template(
         "community/people/account.html",
         form=form,
+        login=db.session.get_one(Account, get_actor().id).login,
         holdings=holdings,
         roles=rules.ROLES,
         entry=queries.my_entry(get_actor().id),

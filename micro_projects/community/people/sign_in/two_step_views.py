@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 from urllib.parse import urlsplit
@@ -34,16 +35,26 @@ HALF = "half_signed_in"
 
 def tried(login: str, account: Account | None, password: str) -> bool:
     """Return whether the password is correct, recording a failure. Raises `Refused` (429) over the rate limit."""
+    return bool(match_password(login, [account] if account else [], password))
+
+
+def match_password(login: str, accounts: Sequence[Account], password: str) -> list[Account]:
+    """Return the accounts that have this password, recording a failure under `login` if none does.
+
+    Raises `Refused` (429) over the rate limit.
+    """
     address = request.remote_addr or ""
     minutes = compute_wait_minutes(
         queries.attempts(actions.attempt_keys(login, address), now() - WINDOW), now()
     )
     require(minutes == 0, WAIT, minutes=minutes)
-    if actions.password_fits(account, password):
-        return True
+    if not accounts:
+        actions.password_fits(None, password)  # an unknown login takes as long as a known one
+    elif matching := [account for account in accounts if actions.password_fits(account, password)]:
+        return matching
     with begin_attempt() as at:
         actions.note_attempt(login, address, at)
-    return False
+    return []
 
 
 def not_own_password(account: Account, password: str) -> list[str]:
