@@ -65,6 +65,9 @@ def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> lis
         *_proposing(place, who, now),
         _needing(place, who),
     ]
+    if place.uses("mediation"):
+        url = url_for("neighbourhood.request_mediation", place=place.code, resident=who.entry.code)
+        found.append(Group(_("人民调解"), [Way(_("申请调解"), url)]))
     listed = queries.ASKED_FOR if more else queries.LISTED
     further = "" if more else url_for("counter.person", place=place.code, code=who.entry.code, more=1)
     running = queries.notices(people.list_ancestor_paths(place.path), now, listed + 1)

@@ -8,6 +8,7 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.recusals.finding import close_to
 from micro_projects.extensions import db
@@ -22,13 +23,32 @@ from micro_projects.neighbourhood.mediation.models import Mediation, MediationLi
 from micro_projects.neighbourhood.mediation.queries import Case
 from micro_projects.neighbourhood.mediation.rules import MACHINE
 from micro_projects.neighbourhood.mediation.sealing import UNNAMED
-from micro_projects.web.access import permit
+from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.formatting import ZONE
 
 
-def request(by: Actor, place: Place, kind: str, text: str, now: datetime) -> Mediation:
-    """Create and return a mediation case, with an invitation code for the requester to hand to the other party."""
+def request(
+    by: Actor,
+    place: Place,
+    kind: str,
+    text: str,
+    now: datetime,
+    *,
+    contact: str = "",
+    resident: RollEntry | None = None,
+) -> Mediation:
+    """Create and return a mediation case, with an invitation code for the other party.
+
+    Giving `contact`, how to reach both parties, is consent for a mediator to read it and approach them. A worker
+    passes the `resident` at the counter, and cannot read the case afterwards.
+    """
     permit(by, "mediation.request", place.id, place.path)
+    if resident:
+        require(by.holds(frozenset({"worker"}), place.path) and resident.place_id == place.id, NOT_ALLOWED)
+        require(contact, rules.CONSENT_NEEDED)
+    else:
+        require(by.roll_entry(place.id) is not None, NOT_ALLOWED)
+    applicant = resident.person_id if resident else by.id
     require(kind in rules.KINDS and clean_paragraphs(text), rules.SAYS_NOTHING)
     code = base32.generate_code(rules.CODE_LENGTH)
     made = Mediation(
@@ -44,10 +64,28 @@ def request(by: Actor, place: Place, kind: str, text: str, now: datetime) -> Med
     )
     db.session.add(made)
     db.session.flush()
-    _add_part(made, "party", by.id)
-    note(made, "request", by.id, now, clean_paragraphs(text), code=code)
+    _add_part(made, "party", applicant)
+    note(made, "request", applicant, now, clean_paragraphs(text), code=code)
     journal.write_audit_entry(UNNAMED, "mediation.request", Subject("mediation", made.id), now)
+    if contact:
+        _call_mediator(made, applicant, contact, now)
     return made
+
+
+def consent(by: Actor, case: Case, contact: str, now: datetime) -> None:
+    """Pass the applicant's waiting request to a mediator, who approaches the other party."""
+    permit(by, "mediation.speak", 0, "")
+    require(case.mediation.state == "requested" and not case.people("mediator"), rules.NOT_NOW)
+    _call_mediator(case.mediation, by.id, contact, now)
+
+
+def _call_mediator(mediation: Mediation, applicant: int, contact: str, now: datetime) -> None:
+    """Record the consent and assign a mediator. Raises `Refused` if the community has none who is free to act."""
+    require(clean_paragraphs(contact), rules.SAYS_NOTHING)
+    note(mediation, "consent", applicant, now, clean_paragraphs(contact))
+    journal.write_audit_entry(UNNAMED, "mediation.consent", Subject("mediation", mediation.id), now)
+    mediation.due_at = now + rules.TO_JOIN
+    require(_propose(mediation, now), rules.NO_MEDIATOR)
 
 
 def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Mediation:
@@ -60,7 +98,7 @@ def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Me
     there = queries.parts(mediation.id)
     require(all(part.who != sealing.hash_person_id(by.id) for part in there), rules.OWN_CODE)
     mediation.code = None
-    asked = [_person(mediation, part) for part in there]
+    asked = [_person(mediation, part) for part in there if part.part in rules.READERS]
     if not willing:
         step(mediation, "refuse", now)
         notifications.tell(asked, now)
@@ -72,24 +110,40 @@ def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Me
     return mediation
 
 
-def _propose(mediation: Mediation, now: datetime) -> None:
-    """Propose the next mediator with no conflict of interest; end the case if there is none."""
+def _propose(mediation: Mediation, now: datetime) -> bool:
+    """Find the next mediator with no conflict of interest; return whether there is one.
+
+    Two parties online are asked to accept; otherwise the mediator approaches them. Without one, a begun case ends.
+    """
     there = queries.parts(mediation.id)
     for part in there:
         part.said = None
     parties = [_person(mediation, part) for part in there if part.part in rules.PARTIES]
     place = db.session.get_one(Place, mediation.place_id)
-    apart = {_person(mediation, part) for part in there}
+    apart = {_person(mediation, part) for part in there if part.part != "mediator"}
     for home in {place.id, *(place_id for place_id, _name in people.rolls_of(parties).values())}:
         apart |= close_to(home, parties, now.astimezone(ZONE).date())
-    person = rules.chosen(queries.candidates(place, now), apart)
+    candidates = queries.candidates(place, now)
     notifications.tell(parties, now)
+    if current := next((part for part in there if part.part == "mediator"), None):  # who made the approach
+        if _person(mediation, current) in candidates.keys() - apart:
+            note(mediation, "propose", _person(mediation, current), now)
+            return True
+        current.part = "aside"
+    person = rules.chosen(candidates, apart)
     if person is None:
         note(mediation, "nobody", None, now)
-        step(mediation, "lapse", now)
-        return
+        if mediation.state != "requested":
+            step(mediation, "lapse", now)
+        return False
     _add_part(mediation, "mediator", person)
-    note(mediation, "propose", person, now)
+    online = any(part.part == "other" for part in there)
+    note(mediation, "propose" if online else "intake", person, now)
+    if not online:
+        notifications.tell([person], now, notifications.ASSIGNED)
+        if mediation.state == "choosing":
+            step(mediation, "begin", now, now + rules.TO_TALK)
+    return True
 
 
 def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
@@ -117,7 +171,11 @@ def recuse(by: Actor, case: Case, now: datetime) -> None:
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part == "mediator", rules.NOT_NOW)
     note(case.mediation, "recuse", by.id, now)
-    step(case.mediation, "change", now, now + rules.TO_CHOOSE)
+    if case.mediation.state == "requested":
+        case.mediation.due_at = now + rules.TO_JOIN
+        journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", case.mediation.id), now)
+    else:
+        step(case.mediation, "change", now, now + rules.TO_CHOOSE)
     _set_aside(case)
     _propose(case.mediation, now)
 
@@ -134,7 +192,7 @@ def _replace(mediation: Mediation, now: datetime) -> bool:
     if gone is None:
         return False
     note(mediation, "gone", _person(mediation, gone), now)
-    until = whole_days(now, rules.TO_CHOOSE)
+    until = whole_days(now, rules.TO_JOIN if mediation.state == "requested" else rules.TO_CHOOSE)
     if mediation.state == "talking":
         step(mediation, "change", now, until)
     else:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from sqlalchemy import Select, case, literal, select
+from sqlalchemy import Select, case, exists, literal, select
+from sqlalchemy.orm import aliased
 
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
@@ -33,13 +34,21 @@ def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...
         .join(MediationPart, MediationPart.mediation_id == Mediation.id)
         .where(MediationPart.who == own)
     )
+    other = aliased(MediationPart)
+    online = exists().where(other.mediation_id == Mediation.id, other.part == "other")
     found = [
         cases.where(
-            MediationPart.part.in_(rules.PARTIES), MediationPart.said.is_(None), Mediation.state.in_(ASKED)
+            MediationPart.part.in_(rules.PARTIES),
+            MediationPart.said.is_(None),
+            Mediation.state.in_(ASKED),
+            online,
         )
     ]
     if actor.roles & {"mediator", "counsel"}:
-        mediates = cases.where(MediationPart.part == "mediator", Mediation.state == "talking")
+        mediates = cases.where(
+            MediationPart.part == "mediator",
+            (Mediation.state == "talking") | (Mediation.state.in_(rules.IN_PERSON) & ~online),
+        )
         found.append(
             mediates.with_only_columns(
                 literal("mediate"), Mediation.token, literal(""), Mediation.due_at, maintain_column_froms=True

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
-from wtforms import DateField, RadioField, StringField, TextAreaField
+from wtforms import BooleanField, DateField, HiddenField, RadioField, StringField, TextAreaField
 from wtforms.fields import SelectChoice
 
 from micro_projects.neighbourhood.mediation import rules
-from micro_projects.web.forms import Form, at_most, require_choice, required
+from micro_projects.web.forms import Form, ValidationError, at_most, require_choice, required
 
 _SAY = _l("请写一两句话。")
+_CONTACT = _l("怎么找到您和对方")
+_CONTACT_HINT = _l("称呼、电话或住址。只给调解员看，对方看不到。")
 
 
 class Request(Form):
@@ -23,8 +25,24 @@ class Request(Form):
     text = TextAreaField(
         _l("出了什么事，您希望怎样"),
         [required(_SAY), at_most(rules.LONGEST)],
-        description=_l("对方同意调解以后看得到，双方都认可的调解员也看得到；别人都看不到。"),
+        description=_l("对方同意调解以后看得到，办理的调解员也看得到；别人都看不到。"),
     )
+    consent = BooleanField(_l("同意把申请交给调解员，由调解员联系对方"))
+    contact = StringField(_CONTACT, [at_most(200)], description=_CONTACT_HINT)
+    resident = HiddenField()
+
+    def validate_contact(self, field: StringField) -> None:
+        """Require consent and contact details together."""
+        if self.consent.data and not field.data:
+            raise ValidationError(_l("请填写这一项。"))
+        if field.data and not self.consent.data:
+            raise ValidationError(_l("要请调解员联系，请勾选上面的同意；不要的，这一项请空着。"))
+
+
+class Consent(Form):
+    """Form for passing a waiting request to a mediator."""
+
+    contact = StringField(_CONTACT, [required(), at_most(200)], description=_CONTACT_HINT)
 
 
 class Invitation(Form):

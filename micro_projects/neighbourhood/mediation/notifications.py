@@ -10,16 +10,18 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import build_message
 
 WAITS = N_("您的申请有新进展，请登录后查看。")
+ASSIGNED = N_("有一件居民的申请交给您办理，请登录后查看。")
+EXPIRED = N_("有一件申请已经到期结束。接下来可以怎么办，请登录后查看。")
 LATE = N_("居民问法律顾问的一个问题逾期没有答复，请提醒法律顾问。")
 NOBODY = N_("居民问法律顾问的一个问题逾期没有答复：社区现在没有法律顾问，请尽快安排。")
 URL = "/private"
 
 
-def tell(people: Iterable[int | None], now: datetime) -> None:
+def tell(people: Iterable[int | None], now: datetime, msgid: str = WAITS) -> None:
     """Send `people` a notification, without any details, that one of their mediations or legal questions has an
     update.
     """
-    inbox.press(people, build_message(WAITS), URL, now)
+    inbox.press(people, build_message(msgid), URL, now)
 
 
 def remind(people: Iterable[int | None], place: str, now: datetime, *, counsel: bool = True) -> None:

@@ -43,6 +43,11 @@ class Case(NamedTuple):
         """Return the person ids of participants in the `wanted` roles."""
         return [self.person(part) for part in self.parts if part.part in wanted]
 
+    @property
+    def is_in_person(self) -> bool:
+        """Whether the other party has not joined online, so that the mediator records both parties' answers."""
+        return all(part.part != "other" for part in self.parts)
+
 
 def case(by: Actor, token: str) -> Case:
     """Return the mediation with this token.
@@ -116,6 +121,7 @@ def course(case_: Case) -> list[Line]:
     return [
         Line(one["act"], names.get(one["by"], ""), one["text"], at, one.get("code", ""), one.get("until", ""))
         for one, at in said
+        if one["act"] != "consent" or case_.mine.part != "other"  # contact details are for the mediator
     ]
 
 

@@ -16,14 +16,16 @@ KINDS = {
     "other": N_("其他问题"),
 }
 _PARTY, _MEDIATOR = "resident", "mediator counsel"
+_EITHER = f"{_PARTY} {_MEDIATOR}"
+"""A party, or the mediator who records what the parties said in person."""
 MACHINE = Machine(
     "mediation",
     (
-        step("requested", "join", "choosing", _PARTY, "mediation"),
-        step("requested", "refuse", "refused", _PARTY, "mediation"),
+        step("requested", "join", "choosing", _EITHER, "mediation"),
+        step("requested", "refuse", "refused", _EITHER, "mediation"),
         step("requested", "withdraw", "withdrawn", _PARTY, "mediation"),
         step("requested", "lapse", "lapsed", CLOCK, "mediation"),
-        step("choosing", "begin", "talking", _PARTY, "mediation"),
+        step("choosing", "begin", "talking", _EITHER, "mediation"),
         step("choosing", "withdraw", "withdrawn", _PARTY, "mediation"),
         step("choosing", "lapse", "lapsed", f"{_PARTY} {CLOCK}", "mediation"),
         step("talking", "change", "choosing", f"{_MEDIATOR} {CLOCK}", "mediation"),
@@ -31,12 +33,12 @@ MACHINE = Machine(
         step("talking", "fail", "failed", _MEDIATOR, "mediation"),
         step("talking", "withdraw", "withdrawn", _PARTY, "mediation"),
         step("talking", "lapse", "lapsed", CLOCK, "mediation"),
-        step("signing", "agree", "agreed", _PARTY, "mediation"),
-        step("signing", "reopen", "talking", f"{_PARTY} {CLOCK}", "mediation"),
+        step("signing", "agree", "agreed", _EITHER, "mediation"),
+        step("signing", "reopen", "talking", f"{_EITHER} {CLOCK}", "mediation"),
         step("signing", "withdraw", "withdrawn", _PARTY, "mediation"),
         step("agreed", "ask", "asked", CLOCK, "mediation"),
-        step("asked", "keep", "kept", _PARTY, "mediation"),
-        step("asked", "break", "broken", _PARTY, "mediation"),
+        step("asked", "keep", "kept", _EITHER, "mediation"),
+        step("asked", "break", "broken", _EITHER, "mediation"),
         step("asked", "rest", "silent", CLOCK, "mediation"),
     ),
     finals=("refused", "withdrawn", "lapsed", "failed", "kept", "broken", "silent"),
@@ -69,13 +71,18 @@ PARTIES = ("party", "other")
 READERS = (*PARTIES, "mediator")
 OFFICES = ("mediator", "counsel")
 """Roles that may mediate."""
-MEDIATED = ("choosing", "talking")
+MEDIATED = ("requested", "choosing", "talking")
 """States that need a serving mediator; a drafted agreement can be signed without one."""
 BROKEN_OFF = ("withdrawn", "lapsed")
 """Final states reachable both before and after a mediator is accepted."""
 
 LINES = {
     "request": N_("申请调解"),
+    "consent": N_("同意调解员联系对方"),
+    "intake": N_("调解员已收到，会联系双方"),
+    "met": N_("调解员登记：双方当面同意调解"),
+    "declined": N_("调解员登记：对方不愿意，或者联系不上"),
+    "signed": N_("调解员登记：双方签了纸质协议"),
     "join": N_("同意调解"),
     "propose": N_("建议的调解员"),
     "nobody": N_("社区没有合适的调解员，可以向街道司法所申请调解"),
@@ -94,6 +101,13 @@ LINES = {
     "broken": N_("说没有履行"),
 }
 """Labels for the kinds of history entry."""
+
+IN_PERSON = {
+    "requested": (N_("请联系双方。他们都愿意由您当面调解吗？"), N_("都愿意"), N_("对方不愿意，或者联系不上")),
+    "signing": (N_("双方在纸质协议上签字了吗？"), N_("都签了"), N_("再谈谈")),
+    "asked": (N_("请回访双方。协议上的事都做到了吗？"), N_("做到了"), N_("没有做到")),
+}
+"""What the mediator records, by state, while the other party is not online: question, yes and no."""
 
 TO_JOIN = timedelta(days=30)
 TO_CHOOSE = timedelta(days=14)
@@ -127,6 +141,12 @@ NO_CODE = Refusal(
     N_("请对照纸条再输一次；过了期的，请对方重新申请。"),
     422,
 )
+NO_MEDIATOR = Refusal(
+    "no_mediator", N_("社区现在没有合适的调解员。"), N_("请向街道司法所申请调解，或者打 12348 法律服务热线。")
+)
+CONSENT_NEEDED = Refusal(
+    "mediation_consent", N_("窗口代办的申请要交给调解员。"), N_("请问过居民本人，再勾选同意。"), 422
+)
 OWN_CODE = Refusal("mediation_own_code", N_("这是您自己的邀请码。"), N_("请把它交给对方。"), 422)
 SAYS_NOTHING = Refusal("mediation_empty", N_("还没有写内容。"), N_("请写一两句话再提交。"), 422)
 NOT_NOW = Refusal("mediation_not_now", N_("这一步现在不用您办。"), N_("请刷新页面，看轮到谁了。"))
@@ -153,8 +173,10 @@ def chosen(candidates: Mapping[int, int], near: set[int]) -> int | None:
 
 def accepted(acts: Sequence[str]) -> bool:
     """Return whether the history entry kinds in `acts` show that both parties accepted the latest proposed
-    mediator.
+    mediator, or that the applicant called one in and the other party never joined online.
     """
+    if "intake" in acts and "join" not in acts:
+        return True
     answers = [act for act in acts if act in ("propose", "accept")]
     return answers[-2:] == ["accept", "accept"]
 

@@ -59,10 +59,41 @@ def answer_agreement(by: Actor, case: Case, agreed: bool, now: datetime) -> None
         return
     case.mine.said = True
     if _all_said(case):
-        until = date.fromisoformat(queries.promised(case))
-        after = datetime.combine(until + timedelta(days=1), time(), ZONE)
-        step(case.mediation, "agree", now, max(after, now))
+        _conclude(case, now)
         _tell_others(by, case, now)
+
+
+def _conclude(case: Case, now: datetime) -> None:
+    """Put the agreement into effect until the day after it is due."""
+    until = date.fromisoformat(queries.promised(case))
+    after = datetime.combine(until + timedelta(days=1), time(), ZONE)
+    step(case.mediation, "agree", now, max(after, now))
+
+
+def record_in_person(by: Actor, case: Case, yes: bool, now: datetime) -> None:
+    """Record, as the mediator, the parties' answer to the current question of `rules.IN_PERSON`."""
+    permit(by, "mediation.speak", 0, "")
+    mediation = case.mediation
+    require(
+        case.mine.part == "mediator" and case.is_in_person and mediation.state in rules.IN_PERSON,
+        rules.NOT_NOW,
+    )
+    mediation.code = None
+    if mediation.state == "requested":
+        note(mediation, "met" if yes else "declined", by.id, now)
+        step(mediation, "join" if yes else "refuse", now)
+        if yes:
+            step(mediation, "begin", now, now + rules.TO_TALK)
+    elif mediation.state == "asked":
+        note(mediation, "kept" if yes else "broken", by.id, now)
+        step(mediation, "keep" if yes else "break", now)
+    elif yes:
+        note(mediation, "signed", by.id, now)
+        _conclude(case, now)
+    else:
+        note(mediation, "object", by.id, now)
+        step(mediation, "reopen", now, now + rules.TO_TALK)
+    _tell_others(by, case, now)
 
 
 def answer_kept(by: Actor, case: Case, kept: bool, now: datetime) -> None:
@@ -115,18 +146,20 @@ def keep_time(by: Actor, mediation: Mediation, now: datetime) -> None:
     elif mediation.state == "agreed":
         _ask_anew(case)
         step(mediation, "ask", now, now + rules.TO_SAY)
-        told = set(case.people(*rules.PARTIES))
+        told = set(case.people("mediator") if case.is_in_person else case.people(*rules.PARTIES))
     elif mediation.state == "asked":
         step(mediation, "rest", now)
     else:
         mediation.code = None
         step(mediation, "lapse", now)
-    notifications.tell(told, now)
+    notifications.tell(
+        told, now, notifications.EXPIRED if mediation.state == "lapsed" else notifications.WAITS
+    )
 
 
 def _require_asked(case: Case, state: str) -> None:
     """Raise `Refused` unless the case is in `state` and the viewer is a party who has not answered yet."""
-    asked = case.mine.part in rules.PARTIES and case.mine.said is None
+    asked = case.mine.part in rules.PARTIES and case.mine.said is None and not case.is_in_person
     require(case.mediation.state == state and asked, rules.NOT_NOW)
 
 

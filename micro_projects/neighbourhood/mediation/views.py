@@ -9,6 +9,8 @@ from typing import Any
 from flask import make_response, render_template, request, url_for
 from flask_babel import gettext as _
 
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.roll.helped import helped, still_helped
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -96,7 +98,7 @@ def answer_invitation() -> Any:
 @allow("mediation.request")
 def request_mediation(place: str) -> Any:
     """Show the form for requesting mediation."""
-    return secret_page("request.html", place=places.community(place), form=forms.Request(), extra=[])
+    return _render_request(places.community(place), forms.Request(resident=request.args.get("resident")))
 
 
 @bp.post("/c/<place>/mediation/new")
@@ -106,12 +108,37 @@ def request_mediation_post(place: str) -> Any:
     community, form = places.community(place), forms.Request()
     return handle_form(
         form,
-        lambda at: actions.request(get_actor(), community, form.kind.data, form.text.data, at),
-        lambda refused: secret_page(
-            "request.html", place=community, form=form, extra=format_refusal_lines(refused)
+        lambda at, resident: actions.request(
+            get_actor(),
+            community,
+            form.kind.data,
+            form.text.data,
+            at,
+            contact=form.contact.data or "",
+            resident=resident.entry if resident else None,
         ),
-        lambda made: url_for("neighbourhood.mediation_case", token=made.token),
+        lambda refused: _render_request(community, form, refused),
+        lambda made: (
+            url_for("neighbourhood.request_mediation", place=place, sent=1)
+            if form.resident.data
+            else url_for("neighbourhood.mediation_case", token=made.token)
+        ),
+        ahead=lambda: still_helped(form.resident.data),
         within=begin_create,
+    )
+
+
+def _render_request(place: Place, form: forms.Request, refused: Refused | None = None) -> Any:
+    """Render the request form, naming the mediators so that the applicant knows who would read it."""
+    mediators = people.names([one.person_id for one in people.holders(place.path, now(), rules.OFFICES)])
+    return secret_page(
+        "request.html",
+        place=place,
+        form=form,
+        resident=helped(form.resident.data),
+        listed=get_actor().roll_entry(place.id) is not None,
+        mediators=list(mediators.values()),
+        extra=format_refusal_lines(refused),
     )
 
 
@@ -135,21 +162,25 @@ def _page(token: str, refused: Refused | None = None, **sent: Any) -> Any:
         party=party,
         course=course,
         code=base32.grouped(course[0].code, rules.CODE_GROUP) if row.state == "requested" else "",
-        asked=party and mine.said is None,
+        asked=party and mine.said is None and not case.is_in_person,
+        in_person=case.is_in_person,
         proposed=next((line.by for line in reversed(course) if line.act == "propose"), ""),
         extra=format_refusal_lines(refused),
         told=next(iter(sent), ""),
-        forms=_forms(row.state, mine.part == "mediator") | sent,
+        forms=_forms(case) | sent,
     )
 
 
 def _questions(course: Sequence[queries.Line]) -> int:
     """Count the mediators and agreements proposed so far; used as the case's version for optimistic locking."""
-    return sum(line.act in ("propose", "draft") for line in course)
+    return sum(line.act in ("propose", "draft", "signed") for line in course)
 
 
-def _forms(state: str, mediates: bool) -> dict[str, Any]:
+def _forms(case: Case) -> dict[str, Any]:
     """Return the forms available in a mediation state, by name; the mediator gets additional ones."""
+    state, mediates = case.mediation.state, case.mine.part == "mediator"
+    if state == "requested" and not case.people("mediator"):
+        return {"consent": forms.Consent()}
     if state != "talking":
         return {}
     own = {
@@ -198,6 +229,23 @@ def _answer(token: str, give: Callable[[Actor, Case, bool, datetime], None]) -> 
 def answer_mediator(token: str) -> Any:
     """Accept or reject the proposed mediator."""
     return _answer(token, actions.answer_mediator)
+
+
+@bp.post("/mediations/<token>/consent")
+@allow("mediation.speak")
+def consent_to_mediator(token: str) -> Any:
+    """Pass the applicant's request to a mediator."""
+    form = forms.Consent()
+    return _step(
+        token, lambda case, at: actions.consent(get_actor(), case, form.contact.data, at), form, "consent"
+    )
+
+
+@bp.post("/mediations/<token>/in-person")
+@allow("mediation.speak")
+def record_in_person(token: str) -> Any:
+    """Record what the parties told the mediator in person."""
+    return _answer(token, talking.record_in_person)
 
 
 @bp.post("/mediations/<token>/recuse")
