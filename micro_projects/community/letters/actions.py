@@ -156,6 +156,13 @@ def mark_read(by: Actor, letter: Letter, now: datetime) -> None:
         letter.read_at = now
 
 
+def mark_group_read(by: Actor, letter_ids: Iterable[int], now: datetime) -> None:
+    """Mark those of these notifications that are the actor's as read."""
+    permit(by, "letters.mark_read", 0, "")
+    unread = update(Letter).where(Letter.person_id == by.id, Letter.read_at.is_(None))
+    db.session.execute(unread.where(Letter.id.in_(letter_ids)).values(read_at=now))
+
+
 def mark_all_read(by: Actor, up_to: int, now: datetime) -> None:
     """Mark the actor's notifications with ids up to `up_to` as read; later ones stay unread."""
     permit(by, "letters.mark_read", 0, "")
@@ -169,12 +176,12 @@ def mark_all_read(by: Actor, up_to: int, now: datetime) -> None:
 def follow(by: Actor, subject: SubjectRow, now: datetime) -> None:
     """Subscribe the actor to a subject's disclosures; idempotent."""
     permit(by, "letters.follow", subject.place_id, subject.path)
-    row = db.session.get(Follow, (by.id, subject.id))
-    if row is None:
+    rows = queries.list_follows(subject.id, by.id)
+    if not rows:
         db.session.add(Follow(person_id=by.id, subject_id=subject.id, since=now, stopped_at=None))
-    elif row.stopped_at is None:
+    elif rows[-1].stopped_at is None:
         return
-    else:
+    for row in rows:
         row.since, row.stopped_at = now, None
     journal.write_audit_entry(by, "letters.follow", Subject(subject.kind, subject.id), now)
 
@@ -182,9 +189,10 @@ def follow(by: Actor, subject: SubjectRow, now: datetime) -> None:
 def unfollow(by: Actor, subject: SubjectRow, now: datetime) -> None:
     """Unsubscribe the actor from a subject; idempotent."""
     permit(by, "letters.unfollow", subject.place_id, subject.path)
-    row = db.session.get(Follow, (by.id, subject.id))
-    if row is not None and row.stopped_at is None:
-        row.stopped_at = now
+    rows = queries.list_follows(subject.id, by.id)
+    if rows and rows[-1].stopped_at is None:
+        for row in rows:
+            row.stopped_at = now
         journal.write_audit_entry(by, "letters.unfollow", Subject(subject.kind, subject.id), now)
 
 
@@ -192,6 +200,11 @@ def let_follow(people: Iterable[int | None], ref: Subject, now: datetime) -> Non
     """Subscribe people such as the author and supporters to a subject, except those who follow or once unfollowed
     it.
     """
-    known = set(db.session.scalars(select(Follow.person_id).where(Follow.subject_id == ref.id)))
+    known = {row.person_id for row in queries.list_follows(ref.id)}
     new, since = sorted({p for p in people if p is not None} - known), bulk.encode_instant(now)
     bulk.insert_rows(Follow, "person_id subject_id since", [(person, ref.id, since) for person in new])
+
+
+def hand_over_followers(old: Subject, new: Subject, now: datetime) -> None:
+    """Subscribe the followers of a merged or carried-over proposal to the one that continues it."""
+    let_follow(queries.followers(old.id), new, now)

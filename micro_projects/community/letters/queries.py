@@ -11,6 +11,7 @@ from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from sqlalchemy import Label, Select, case, func, select
+from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import hookspecs as letter_hooks
@@ -159,10 +160,7 @@ def followers_of(subject_ids: Iterable[int]) -> Iterator[None]:
     """Preload these subjects' followers in one query for `followers` calls in the block, which must not add
     followers.
     """
-    found_: dict[int, set[int]] = {one: set() for one in subject_ids}
-    for one, person in db.session.execute(*_select_followers_of(list(found_))):
-        found_[one].add(person)
-    token = _asked.set(found_)
+    token = _asked.set(_load_followers(list(subject_ids)))
     try:
         yield
     finally:
@@ -170,35 +168,64 @@ def followers_of(subject_ids: Iterable[int]) -> Iterator[None]:
 
 
 @built_once
-def _select_followers_of(subject_ids: Sequence[int]) -> Select[int, int]:
-    """Select (subject id, person id) for the current followers of these subjects."""
-    query = select(Follow.subject_id, Follow.person_id)
-    return query.where(Follow.subject_id.in_(subject_ids), Follow.stopped_at.is_(None))
+def _select_follows(subject_ids: Sequence[int]) -> Select[int, Follow]:
+    """Select each subject's subscriptions, oldest decision first. A proposal and its project share theirs."""
+    same = aliased(SubjectRow)
+    other_kind = case({"proposal": "project", "project": "proposal"}, value=SubjectRow.kind)
+    return (
+        select(SubjectRow.id, Follow)
+        .select_from(SubjectRow)
+        .join(same, (same.code == SubjectRow.code) & same.kind.in_([SubjectRow.kind, other_kind]))
+        .join(Follow, Follow.subject_id == same.id)
+        .where(SubjectRow.id.in_(subject_ids))
+        .order_by(func.coalesce(Follow.stopped_at, Follow.since), Follow.subject_id)
+    )
+
+
+def _load_followers(subject_ids: Sequence[int]) -> dict[int, set[int]]:
+    """Return the current followers by subject id. Where a person has two subscriptions, the later decision counts."""
+    found: dict[int, set[int]] = {one: set() for one in subject_ids}
+    for subject_id, row in db.session.execute(*_select_follows(subject_ids)):
+        if row.stopped_at is None:
+            found[subject_id].add(row.person_id)
+        else:
+            found[subject_id].discard(row.person_id)
+    return found
 
 
 def followers(subject_id: int) -> set[int]:
     """Return the ids of the people who currently follow a subject."""
     if (known := _asked.get().get(subject_id)) is not None:
         return known
-    return set(db.session.scalars(*_followers(subject_id)))
+    return _load_followers([subject_id])[subject_id]
 
 
-@built_once
-def _followers(subject_id: int) -> Select[int]:
-    """Select the ids of a subject's current followers."""
-    return select(Follow.person_id).where(Follow.subject_id == subject_id, Follow.stopped_at.is_(None))
+def list_follows(subject_id: int, person_id: int | None = None) -> list[Follow]:
+    """Return everybody's or one person's subscriptions to a subject, including ended ones, oldest decision first."""
+    query, values = _select_follows([subject_id])
+    if person_id is not None:
+        query = query.where(Follow.person_id == person_id)
+    return [row for _subject_id, row in db.session.execute(query, values)]
 
 
 def follows(person_id: int, subject_id: int) -> bool:
     """Return whether a person currently follows a subject."""
-    return db.session.scalar(*_follows(person_id, subject_id)) is not None
+    rows = list_follows(subject_id, person_id)
+    return bool(rows) and rows[-1].stopped_at is None
 
 
-@built_once
-def _follows(person_id: int, subject_id: int) -> Select[int]:
-    """Select a row if the person currently follows the subject."""
-    own = (Follow.person_id == person_id, Follow.subject_id == subject_id)
-    return select(Follow.person_id).where(*own, Follow.stopped_at.is_(None))
+def find_titles(codes: Collection[str]) -> dict[str, str]:
+    """Return the titles of the proposals, and so of their projects, among these codes."""
+    query = select(SubjectRow.id, SubjectRow.code).where(
+        SubjectRow.kind == "proposal", SubjectRow.code.in_(codes)
+    )
+    found = dict(db.session.execute(query).all()) if codes else {}
+    return {found[id_]: title for id_, title in titles(Subject("proposal", id_) for id_ in found).items()}
+
+
+def list_urls(letter_ids: Collection[int]) -> dict[int, str]:
+    """Return the link targets of these notifications, by id."""
+    return dict(db.session.execute(select(Letter.id, Letter.url).where(Letter.id.in_(letter_ids))).all())
 
 
 def followed_subject(kind: str, code: str) -> SubjectRow:

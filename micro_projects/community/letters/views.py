@@ -5,49 +5,47 @@ from __future__ import annotations
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
-from flask_babel import gettext as _
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import actions, queries
 from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.letters.blueprint import bp
+from micro_projects.community.letters.grouping import group_by_subject
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.converters import parse_integer
-from micro_projects.web.i18n.locale import language
-from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_write
+
+PAGE_SIZE = 100
+"""Notifications per page: enough for a year's news of one subject to form one group."""
 
 
 @bp.get("/letters")
 @allow("letters.read")
 def inbox() -> Any:
-    """Show the user's notifications, newest first."""
-    rows = queries.inbox(get_actor().id, paging.after_id(), paging.SIZE + 1)
-    shown = paging.page(rows, lambda row: row.id)
+    """Show a resident's open tasks, then the user's notifications by subject."""
+    rows = queries.inbox(get_actor().id, paging.after_id(), PAGE_SIZE + 1)
+    shown = paging.page(rows, lambda row: row.id, PAGE_SIZE)
     return render_template(
         "community/inbox.html",
         page=shown,
-        text=_text,
+        groups=group_by_subject(shown.rows),
         unread=queries.unread(get_actor().id),
         after=paging.after(),
     )
 
 
-def _text(row: queries.Shown) -> str:
-    """Return a notification's text in the request's language."""
-    return format_message(_(row.msgid), row.facts, language())
-
-
 @bp.post("/letters/<int:number>/open")
 @allow("letters.mark_read")
 def open_letter(number: int) -> Any:
-    """Mark a notification as read and redirect to its target."""
+    """Mark a notification and the rest of its ``group`` as read, and redirect to its target."""
+    group = [parse_integer(one) or 0 for one in request.form.get("group", "").split()[:PAGE_SIZE]]
     with begin_write() as now:
         letter = queries.letter(get_actor().id, number)
         actions.mark_read(get_actor(), letter, now)
+        actions.mark_group_read(get_actor(), group, now)
     if letter.url or letter.subject_id is None:
         return redirect(same_site(letter.url, url_for("letters.inbox")), 303)
     return redirect(_where(queries.subject(letter.subject_id)), 303)

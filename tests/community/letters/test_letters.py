@@ -98,17 +98,53 @@ def test_all_read_means_all_that_was_shown(client, founded, clock, write):
 
 
 def test_the_inbox_pages_by_key_with_the_same_statements(client, write, statements):
-    for n in range(65):
-        write(code=f"N{n:03d}")
+    write(code="N000")
     sign_in(client)
+    client.get("/letters")
     with statements() as few:
-        first = client.get("/letters").get_data(as_text=True)
-    assert "N064" in first
-    assert "N034" not in first
-    second = client.get(f"/letters?after={letter_ids()[35]}").get_data(as_text=True)
-    assert "N034" in second
-    assert "N064" not in second
-    assert len(few) <= 5
+        client.get("/letters")
+    for n in range(1, 105):
+        write(code=f"N{n:03d}", url=f"/proposals/N{n}")
+    with statements() as many:
+        first = client.get("/letters").text
+    assert "N104" in first
+    assert "N004" not in first
+    with statements() as without_tasks:
+        second = client.get(f"/letters?after={letter_ids()[5]}").text
+    assert "N004" in second
+    assert "N104" not in second
+    assert len(many) == len(few)
+    assert len(without_tasks) <= 6
+
+
+def test_one_subject_is_one_group_and_is_read_at_once(client, founded, clock, write):
+    write(code="OTHER")
+    write("resident02")
+    for _ in range(3):
+        write(code="SAME", url="/proposals/FT-LH-2026-001/discussion")
+    write(code="NEWEST", url="/projects/FT-LH-2026-001")
+    sign_in(client)
+    page, ids = client.get("/letters").text, letter_ids()
+    assert page.count("SAME") == 1
+    group = " ".join(map(str, reversed(ids[2:])))
+    assert f'name="group" value="{group}"' in page
+    client.post(f"/letters/{ids[-1]}/open", data={"group": f"{group} {ids[1]} x"})
+    assert (unread(founded, clock), unread(founded, clock, "resident02")) == (1, 1)
+    page = client.get("/letters").text
+    assert page.index("OTHER") < page.index("NEWEST")
+
+
+@pytest.mark.each_database
+def test_a_proposal_and_its_project_share_their_followers(client, founded, clock, subject):
+    place, person = founded.place(), founded.actor("resident01", clock.now()).id
+    with begin_write():
+        proposal = journal.new_subject("proposal", "FT-LH-2026-007", place.id, place.path).id
+    sign_in(client)
+    for start, stop in (("proposal", "project"), ("project", "proposal")):
+        client.post(f"/follow/{start}/FT-LH-2026-007")
+        assert queries.followers(subject.id) == queries.followers(proposal) == {person}
+        client.post(f"/unfollow/{stop}/FT-LH-2026-007")
+        assert queries.followers(subject.id) == queries.followers(proposal) == set()
 
 
 @pytest.fixture
