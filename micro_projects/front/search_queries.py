@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from sqlalchemy import Select, exists, select, union_all
+from sqlalchemy import Select, exists, func, select, union_all
 from sqlalchemy.orm import aliased
 
 from micro_projects.db.query_cache import built_once
@@ -40,6 +40,18 @@ def search_any(
         each.append(select(query.order_by(SearchTerm.entry_id.desc()).limit(limit).subquery()))
     found = select(SearchEntry).where(SearchEntry.id.in_(union_all(*each)))
     return db.session.scalars(found.order_by(SearchEntry.id.desc()).limit(limit)).all()
+
+
+def search_closest(terms: Sequence[str], kinds: Collection[str], limit: int) -> Sequence[SearchEntry]:
+    """Return the entries of these `kinds` that contain the most of the terms."""
+    query = (
+        select(SearchEntry)
+        .join(SearchTerm, SearchTerm.entry_id == SearchEntry.id)
+        .where(SearchTerm.term.in_(terms), SearchEntry.kind.in_(kinds))
+        .group_by(SearchEntry.id)
+        .order_by(func.count().desc(), SearchEntry.id.desc())
+    )
+    return db.session.scalars(query.limit(limit)).all() if terms else []
 
 
 def _holding(terms: Sequence[str]) -> Select[int]:

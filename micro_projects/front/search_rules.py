@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 
-from micro_projects.kernel.text import CJK, bigrams
+from micro_projects.kernel.chinese import list_numeral_spellings, to_simplified
+from micro_projects.kernel.text import CJK, bigrams, normalize_width
 
 MOST_INDEXED = 2_000
 """The maximum characters of a body that are indexed."""
@@ -23,7 +24,7 @@ def indexed(title: str, body: str) -> list[str]:
     """Return the distinct search terms to index for an item: bigrams and words, plus single characters from the
     title or next to a digit or letter.
     """
-    body = body[:MOST_INDEXED]
+    title, body = to_simplified(title), to_simplified(body[:MOST_INDEXED])
     singles = [term for character in (*title, *_BESIDE_SIGN.findall(body)) for term in bigrams(character)]
     return sorted(term for term in {*bigrams(title), *singles, *bigrams(body)} if len(term) <= LONGEST_TERM)
 
@@ -49,24 +50,36 @@ SAME = tuple(
 """.strip().splitlines()  # zh only
 )
 """Synonym groups: searching for one word finds the others."""
-MOST_WAYS = 6
+_ASKING = re.compile(
+    "请问|我想|我要|怎么办|怎么样|怎么|怎样|咋办|如何|为什么|什么时候|[去在到]?哪[里儿]|该?找谁|归?谁管|有没有|能不能|可以|[吗呢?]"  # zh only
+)
+_FILLER = re.compile("坏了|我们|我家|[的了]")  # zh only
+MOST_WAYS = 8
 SHORTEST = 3
 """The minimum query length for tolerating one wrong character."""
 
 
 def ways(typed: str) -> list[list[str]]:
-    """Return the term lists for a query and its synonym variants. An entry must match one of them."""
-    questions = [typed]
+    """Return the term lists for a query and its other spellings and synonyms. An entry must match one of them."""
+    plain = to_simplified(normalize_width(typed))
+    # As typed too: earlier releases indexed traditional characters unconverted.
+    questions = [*list_numeral_spellings(extract_topic(typed) or plain), plain, typed]
     for words in SAME:
-        said = max((word for word in words if word in typed), key=len, default="")
+        said = max((word for word in words if word in plain), key=len, default="")
         if said:
             questions += [one.replace(said, other) for one in questions for other in words if other != said]
     return [terms for one in dict.fromkeys(questions) if (terms := asked(one))][:MOST_WAYS]
 
 
+def extract_topic(typed: str) -> str:
+    """Return what a question is about (路灯 for 路灯坏了怎么办); empty if the query is not a question."""
+    topic, questions = _ASKING.subn(" ", to_simplified(normalize_width(typed)))
+    return _FILLER.sub(" ", topic).strip() if questions else ""
+
+
 def nearly(typed: str) -> list[list[str]]:
     """Return term lists for a Chinese query with each character left out in turn, to tolerate one typo."""
-    plain = "".join(typed.split())[:MOST_ASKED]
+    plain = "".join(to_simplified(typed).split())[:MOST_ASKED]
     if len(plain) < SHORTEST or any(character.isascii() for character in plain):
         return []  # dropping a digit would give a different number
     left = [asked(f"{plain[:at]} {plain[at + 1 :]}") for at in range(len(plain))]

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Protocol, TypeVar
 
+from micro_projects.kernel.chinese import list_numeral_spellings, to_simplified
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.text import bigrams
 
@@ -56,8 +57,9 @@ L = TypeVar("L", bound=Line)
 def meant(text: str, lines: Iterable[L]) -> L | None:
     """Return the list line that best matches `text`, or None if none matches or several tie.
 
-    The longest keyword found verbatim wins; failing that, the name with the most character pairs in the text.
+    The longest match wins: a keyword found verbatim, or most of a line's name.
     """
+    text = " ".join(list_numeral_spellings(to_simplified(text)))
     scores = [(_score(text, line), line) for line in lines]
     best = max((score for score, _ in scores), default=0.0)
     fits = [line for score, line in scores if score == best]
@@ -65,13 +67,13 @@ def meant(text: str, lines: Iterable[L]) -> L | None:
 
 
 def _score(text: str, line: Line) -> float:
-    """Score how well `text` matches a line: above 1 for a keyword hit, up to 1 for a partial name, 0 for none."""
-    words = [word for word in (line.name, *BETWEEN.split(line.said)) if word and word in text]
-    if words:
-        return 1.0 + max(map(len, words))
-    pairs, there = {pair for pair in bigrams(line.name) if len(pair) > 1}, set(bigrams(text))
-    share = len(pairs & there) / len(pairs) if pairs else 0.0
-    return share if share >= LIKE else 0.0
+    """Score how well `text` matches a line, by about the number of characters matched; 0 for no match."""
+    name, keywords = to_simplified(line.name), BETWEEN.split(to_simplified(line.said))
+    longest = max((len(word) for word in (name, *keywords) if word in text), default=0)
+    pairs = {pair for pair in bigrams(name) if len(pair) > 1}
+    found = len(pairs & set(bigrams(text)))
+    share = found / len(pairs) if pairs else 0.0
+    return max(longest, found + share if share >= LIKE else 0.0)
 
 
 def coded(place: str, kind: str, names: Sequence[str], known: Mapping[str, str]) -> list[str]:

@@ -6,7 +6,15 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from flask_babel import lazy_gettext as _l
-from wtforms import BooleanField, HiddenField, RadioField, SelectField, StringField, TextAreaField
+from wtforms import (
+    BooleanField,
+    HiddenField,
+    RadioField,
+    SelectField,
+    StringField,
+    SubmitField,
+    TextAreaField,
+)
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.forms import AltField, PhotoField
@@ -82,10 +90,11 @@ class Answer(Form):
         _l("答复"),
         [required(_l("请写一两句话。")), at_most(rules.LONGEST)],
         id="answer-text",
-        description=_l("做了什么、什么时候做好；没有做的，写明为什么。会公开。"),
+        description=_l("做了什么；办不了的，写明为什么。会公开。"),
     )
     photo = PhotoField(_l("办好后的照片"))
     alt = AltField(of="photo")
+    progress = SubmitField(_l("还在办，发布进展"))
 
 
 class Reason(Form):

@@ -52,6 +52,19 @@ def answer(
     disclosing.answered(matter, now)
 
 
+def post_progress(
+    by: Actor, matter: Matter, text: str, now: datetime, *, photo: Prepared | None = None, alt: str = ""
+) -> None:
+    """Publish an update and notify the reporters. The request stays open, with the same deadline."""
+    permit(by, "matter.answer", matter.place_id, matter.path)
+    _require_open(by, matter)
+    text = clean_public_text(text)
+    file = attach_file(by, photo, matter.ref, matter.place_id, matter.path, alt, now) if photo else None
+    add_history_entry(matter, "progress", by, now, text, file_id=file.id if file else None)
+    journal.write_audit_entry(by, "matter.progress", matter.ref, now)
+    notifications.notify_about_request(queries.reporters(matter), notifications.PROGRESS, matter, now)
+
+
 def send_back(by: Actor, matter: Matter, text: str, now: datetime) -> None:
     """Send a service request one level up with a reason. Allowed once per request."""
     permit(by, "matter.return", matter.place_id, matter.path)

@@ -19,21 +19,21 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
-from micro_projects.web.preview import publish
+from micro_projects.web.preview import publish, show_text
 from micro_projects.web.transactions import begin_form_write, begin_write
 
 
 @bp.post("/matters/<code>/answer")
 @allow("matter.answer")
 def answer(code: str) -> Any:
-    """Submit the handler's answer to a service request."""
+    """Submit the handler's answer to a service request, or a progress update."""
     form = Answer()
 
     def do(matter: Matter, at: datetime) -> None:
         """Save the answer from the form."""
-        actions.answer(
-            get_actor(), matter, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or ""
-        )
+        show_text(form.text.data)
+        save = actions.post_progress if form.progress.data else actions.answer
+        save(get_actor(), matter, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or "")
 
     return step(code, "answer", form, do)
 

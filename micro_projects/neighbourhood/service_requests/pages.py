@@ -20,12 +20,15 @@ from micro_projects.deliberation.conduct.queries import ModerationStatus
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.subject import Described
+from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.service_requests import forms, page_queries, queries, rules, visiting
 from micro_projects.neighbourhood.service_requests.dispatching import handles
 from micro_projects.neighbourhood.service_requests.handling_actions import firm_reported, may_show
 from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
 from micro_projects.neighbourhood.troubles import handling, life, positions, signals
 from micro_projects.neighbourhood.troubles import rules as trouble_rules
+from micro_projects.neighbourhood.troubles.forms import CategoryForm
+from micro_projects.neighbourhood.troubles.joint_actions import may_change_category
 from micro_projects.web.access import may
 from micro_projects.web.context import get_actor_or_none
 from micro_projects.web.formatting import ZONE, get_place_name, last_minute
@@ -123,6 +126,8 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     own_answer = asked and answered
     if asked and not own_answer:
         offers["reply"] = reply_form(matter, formdata=None)
+    if may_change_category(look.reporter, matter, rows):
+        offers["category"] = CategoryForm(formdata=None, duties=lists.duties(matter.home))
     record_version(queries.last_said(rows))
     told = next((name for name in sent if name in offers), "")
     # the base template shows the error and the typed input
@@ -138,6 +143,9 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         "step_at": trouble_rules.step_at(matter.state),
         "sentence": sentence(matter, mine=look.reporter is not None),
         "course": course,
+        "category": lists.line(matter.line_id) if "category" in offers else None,
+        "dangerous": matter.topic == "danger"
+        or any(trouble_rules.suggests_danger(t.words) for t in course[:1]),
         "look": look,
         "own_answer": own_answer,
         "answered": answered,

@@ -7,7 +7,7 @@ from typing import Any
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from wtforms import IntegerField, SelectField, TextAreaField
+from wtforms import IntegerField, RadioField, SelectField, TextAreaField
 from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 from wtforms.widgets import HiddenInput
@@ -17,10 +17,10 @@ from micro_projects.community.places.map_queries import Edition
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.pack import KINDS
 from micro_projects.neighbourhood.lists.models import ListLine
-from micro_projects.neighbourhood.lists.rules import LEVELS
+from micro_projects.neighbourhood.lists.rules import LEVELS, meant
 from micro_projects.neighbourhood.service_requests.forms import Report, choices
-from micro_projects.neighbourhood.service_requests.rules import LONGEST
-from micro_projects.neighbourhood.troubles.rules import DANGER, Spot
+from micro_projects.neighbourhood.service_requests.rules import DANGER_DAYS, LONGEST
+from micro_projects.neighbourhood.troubles.rules import DANGER, Spot, suggests_danger
 from micro_projects.proposals.points.forms import SIZES
 from micro_projects.web.converters import within_reach
 from micro_projects.web.formatting import get_place_name
@@ -44,6 +44,14 @@ class Trouble(Report):
         default="",
         description=_l("拿不准就不用选。马上会有人受伤的，请先打电话：110、120，或者社区的电话。"),
     )
+    dangerous = RadioField(
+        _l("现在有危险吗？"),
+        [Optional()],
+        choices=[
+            SelectChoice("yes", _l("有危险，1 个工作日内答复")),
+            SelectChoice("no", _l("没有危险，按平常办")),
+        ],
+    )
     lon = IntegerField(validators=[Optional()], filters=[within_reach], widget=HiddenInput())
     lat = IntegerField(validators=[Optional()], filters=[within_reach], widget=HiddenInput())
     x = IntegerField(validators=[Optional()], filters=[within_reach])
@@ -55,6 +63,7 @@ class Trouble(Report):
         categories.
         """
         super().__init__(*args, **kwargs)
+        self.duties = list(duties)
         self.grid.choices = [
             SelectChoice("", _("说不清，或者不止一处")),
             *(SelectChoice(grid.code, get_place_name(grid)) for grid in grids),
@@ -62,8 +71,28 @@ class Trouble(Report):
         self.duty.choices = [
             SelectChoice("", _("自动分类")),
             SelectChoice(DANGER, _("有危险，可能伤到人")),
-            *(SelectChoice(line.code, line.name) for line in duties),
+            *(SelectChoice(line.code, line.name) for line in self.duties),
         ]
+
+    def get_duty(self) -> str:
+        """Return the chosen category; a confirmed danger overrides it."""
+        return DANGER if self.dangerous.data == "yes" else self.duty.data or ""
+
+    def asks_about_danger(self) -> bool:
+        """Return whether the text suggests a danger that its category would leave waiting."""
+        text, code = self.text.data or "", self.duty.data
+        if code == DANGER or len(text) > LONGEST or not suggests_danger(text):
+            return False
+        line = next((one for one in self.duties if one.code == code), None) or meant(text, self.duties)
+        return line is None or line.days != DANGER_DAYS
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Validate the fields, and require an answer about danger where it matters."""
+        valid = super().validate(extra_validators)
+        if not self.dangerous.data and self.asks_about_danger():
+            self.dangerous.errors = [_("请选择一项。")]
+            return False
+        return valid
 
     def press(self, map_: Edition | None) -> None:
         """Convert a click on the map image into the form's longitude and latitude."""
@@ -93,6 +122,18 @@ class Sort(Form):
         """Build the form for classifying a service request under one of `duties`, the lines of the duty list."""
         super().__init__(*args, **kwargs)
         self.duty.choices = choices((line.code, f"{line.name}（{line.unit}）") for line in duties)
+
+
+class CategoryForm(Form):
+    """Form in which a reporter corrects the category of their report."""
+
+    duty = SelectField(_l("问题类型"), [require_choice()], choices=[])
+
+    def __init__(self, *, duties: Iterable[ListLine], **kwargs: Any) -> None:
+        """Build the form with a danger and the duty list's lines as choices."""
+        super().__init__(prefix="category-", **kwargs)
+        lines = ((line.code, line.name) for line in duties)
+        self.duty.choices = choices([(DANGER, _("有危险，可能伤到人")), *lines])
 
 
 class Help(Form):

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
-from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.rules import LEVELS, NO_LINE
@@ -20,7 +21,7 @@ from micro_projects.neighbourhood.service_requests.dispatching import (
     handles,
     invite,
 )
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.neighbourhood.troubles import rules, signals
 from micro_projects.web.access import permit
@@ -42,6 +43,33 @@ def sort(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
     )
     if line.helper and line.helper != matter.office:
         invite(matter, line.helper, by, now)
+    signals.watch(matter, now)
+
+
+def may_change_category(by: Actor | None, matter: Matter, turns: Sequence[MatterTurn]) -> bool:
+    """Return whether the actor reported this problem and nothing has happened to it since."""
+    own = by is not None and by.person_id == matter.reporter_id
+    untouched = all(turn.act == "report" or (turn.act == "invite" and not turn.by_id) for turn in turns)
+    return (
+        own and untouched and (matter.kind, matter.state, matter.topic) == ("trouble", "dispatched", "other")
+    )
+
+
+def change_category(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
+    """Reassign the actor's own report under another duty list line, or as a danger."""
+    permit(by, "matter.reply", matter.place_id, matter.path)
+    require(may_change_category(by, matter, queries.turns(matter.id)), rules.CATEGORY_FIXED)
+    line = next((one for one in lists.duties(matter.home) if one.code == duty), None)
+    require(line or duty == rules.DANGER, NO_LINE)
+    # Without an author: the history is public, and reporters are anonymous.
+    add_history_entry(matter, "sort", CLOCK_ACTOR, now, line.name if line else matter_rules.TOPICS["danger"])
+    matter.line_id, matter.topic = (line.id, "other") if line else (None, "danger")
+    matter.about_title = rules.title(line.name if line else "", places.at(matter.path).name)
+    was = matter.office
+    assign(matter, line.level if line else "worker", now, anew=False)
+    journal.write_audit_entry(by, "matter.sort", matter.ref, now, was=was, office=matter.office, line=duty)
+    if line and line.helper:
+        invite(matter, line.helper, CLOCK_ACTOR, now)
     signals.watch(matter, now)
 
 

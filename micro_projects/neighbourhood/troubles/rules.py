@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from datetime import timedelta
 from typing import NamedTuple, Protocol
 
+from micro_projects.kernel.chinese import to_simplified
 from micro_projects.kernel.refusal import N_, Refusal
 
 DANGER = "danger"
@@ -90,6 +92,24 @@ NOBODY_THERE = Refusal(
 NOT_INVITED = Refusal(
     "matter_not_invited", N_("没有请您协办这件事。"), N_("页面上写明了由谁办理、请了谁协办。"), 403
 )
+
+
+CATEGORY_FIXED = Refusal(
+    "matter_category_fixed",
+    N_("类型已经改过一次，或者已经有人在办，不能再改。"),
+    N_("有危险的，请马上打电话给社区。"),
+)
+_DANGER_WORDS = re.compile(
+    r"危险|漏电|触电|[着著起失]火|火灾|火花|冒烟|爆炸|漏气|[煤燃]气.{0,3}[漏味]|塌|坠|要[倒掉]|困[人在住]|被困|受伤|伤人|"
+    r"砸[到伤]|中毒|电线.{0,4}[断掉露]|井盖.{0,3}[坏没丢缺松破不]|"
+    r"\b(?:danger|fire\b|gas leak|live wire|electric shock|collaps|trapped|injur)",  # zh only
+    re.IGNORECASE,
+)
+
+
+def suggests_danger(text: str) -> bool:
+    """Return whether a report's wording is a reason to ask if somebody could get hurt."""
+    return bool(_DANGER_WORDS.search(to_simplified(text)))
 
 
 def title(duty: str, where: str) -> str:

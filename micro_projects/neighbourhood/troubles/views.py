@@ -86,7 +86,7 @@ def _send(here: Place, form: Trouble) -> Any:
             here,
             form.text.data,
             at,
-            duty=form.duty.data or "",
+            duty=form.get_duty(),
             spot=form.spot(),
             photo=form.photo.prepared,
             stranger=None if known else stranger,

@@ -1,0 +1,60 @@
+"""Views that let reporters see and correct the category of a problem."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from flask import Response, request
+from flask_babel import gettext as _
+
+from micro_projects.community.places import queries as places
+from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.text import clean_line
+from micro_projects.neighbourhood.blueprint import bp
+from micro_projects.neighbourhood.lists import queries as lists
+from micro_projects.neighbourhood.lists.rules import meant
+from micro_projects.neighbourhood.service_requests import queries
+from micro_projects.neighbourhood.service_requests.handling_views import step
+from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.pages import speaker
+from micro_projects.neighbourhood.service_requests.rules import LONGEST
+from micro_projects.neighbourhood.troubles import joint_actions, rules
+from micro_projects.neighbourhood.troubles.forms import CategoryForm
+from micro_projects.web.access import NOT_ALLOWED, allow
+
+
+@bp.get("/c/<place>/matters/category")
+@allow("matter.report")
+def suggest_category(place: str) -> Response:
+    """Respond in plain text with how a report that reads ``q`` would be routed."""
+    text = clean_line(request.args.get("q", "")[:LONGEST])
+    line = meant(text, lists.duties(places.community(place).path))
+    hints = (
+        [_("情况紧急的，请先打电话：火警 119，急救 120，报警 110。")] if rules.suggests_danger(text) else []
+    )
+    if line:
+        hints.append(
+            _(
+                "自动分类：%(name)s，%(days)d 个工作日内答复。不对的，请在下面改。",
+                name=line.name,
+                days=line.days,
+            )
+        )
+    else:
+        hints.append(_("没有认出是哪一类。可以在下面选，也可以交给社区来分。"))
+    return Response(" ".join(hints), mimetype="text/plain")
+
+
+@bp.post("/matters/<code>/category")
+@allow("matter.reply")
+def change_category(code: str) -> Any:
+    """Correct the category of the visitor's own report."""
+    form = CategoryForm(duties=lists.duties(queries.matter(code).home))
+
+    def change(matter: Matter, at: datetime) -> None:
+        """Act as the reporter, who may be known only by a tracking code."""
+        reporter, _helper = speaker(matter)
+        joint_actions.change_category(require_found(reporter, NOT_ALLOWED), matter, form.duty.data, at)
+
+    return step(code, "category", form, change, public=False)
