@@ -20,6 +20,7 @@ from micro_projects.disclosure.log.models import Log, Notice
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal import seconding_queries
 from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.proposals.proposal.rules import OPEN_TO_SUPPORT
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import ZONE
@@ -70,12 +71,14 @@ def proposals(entry: RollEntry) -> Sequence[Proposal]:
         .where(SubjectRow.place_id == entry.place_id, SubjectRow.kind == Proposal.KIND)
         .where(
             or_(
-                and_(Proposal.state == "submitted", or_(own, ~seconded)),
-                and_(own, Proposal.state.in_(("draft", "pooled"))),
+                and_(Proposal.state.in_(OPEN_TO_SUPPORT), or_(own, ~seconded)),
+                and_(own, Proposal.state == "draft"),
                 and_(own, Proposal.number.is_not(None), or_(this_year, Proposal.state == "lapsed")),
             )
         )
-        .order_by(case((own, 0), else_=1), Proposal.seconds.desc(), Proposal.id)
+        .order_by(
+            case((own, 0), (Proposal.state == "submitted", 1), else_=2), Proposal.seconds.desc(), Proposal.id
+        )
         .limit(LISTED + 1)
     )
     return db.session.scalars(query).all()

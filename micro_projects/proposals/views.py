@@ -162,6 +162,7 @@ def proposal(code: str) -> Any:
         first=showing.held_sentence(sheet, held) or showing.first_sentence(sheet, until, at, life),
         told=showing.told(life),
         open_acts=open_acts,
+        supported_states=rules.OPEN_TO_SUPPORT,
         authors_states=(*rules.BEFORE_BALLOT, "screened_out"),
         again=late.again(p, sheet.cycle.slug, at) if open_acts.own and showing.unsent(sheet, at) else None,
         life=life,

@@ -8,6 +8,7 @@ from datetime import datetime
 
 from micro_projects.community.files.preparing import Prepared
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters.actions import hand_over_followers
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles import rules as cycle_rules
@@ -152,9 +153,7 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
     """Second a proposal for the actor or the resident of `entry` (P3). With enough seconds it moves to screening."""
     permit(by, "proposal.second", proposal.place_id, proposal.path)
     cycle = queries.cycle_of(proposal)
-    MACHINE.target(proposal.state, "second")
-    until = queries.seconding_until(cycle)
-    require(now < until, rules.SECONDING_OVER, until=until)
+    require_open_to_support(proposal, cycle, now)
     if entry is not None:
         require(is_worker(by, proposal.path), rules.NOT_LISTED)
         require(entry.place_id == proposal.place_id and entry.removed_at is None, rules.NOT_LISTED)
@@ -169,9 +168,19 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
     journal.write_audit_entry(
         by, "proposal.support", proposal.ref, now, on_behalf_of=behalf, seconds=proposal.seconds
     )
-    if proposal.seconds >= cycle.pack.seconders:
+    if proposal.state == "submitted" and proposal.seconds >= cycle.pack.seconders:
         transition_proposal(proposal, "second", by=by, at=now, seconds=proposal.seconds)
         notifications.send([proposal.author_id], notifications.SECONDED, proposal, now)
+
+
+def require_open_to_support(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
+    """Raise `Refused` unless the proposal can be seconded. The deadline binds only one that still lacks seconds."""
+    require(proposal.state in rules.OPEN_TO_SUPPORT, WRONG_STATE)
+    if proposal.state == "submitted":
+        until = queries.seconding_until(cycle)
+        require(now < until, rules.SECONDING_OVER, until=until)
+    elif proposal.state == "deferred":
+        require(queries.carried_to(proposal.id) is None, rules.ALREADY_CARRIED)
 
 
 def fail_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
@@ -236,6 +245,7 @@ def carry(
         proposal, "submit", by=by, at=now, on_behalf_of=behalf, code=proposal.code, carried=old.code
     )
     carry_point(by, old, proposal, now)
+    hand_over_followers(old.ref, proposal.ref, now)
     for photo, shows in photos:
         add_photo(by, proposal, photo, shows, now)
     entries = seconding_queries.seconding_entries(old.id, cycle.place_id)

@@ -27,6 +27,7 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals import due_queries
 from micro_projects.proposals import hookspecs as proposal_hooks
+from micro_projects.proposals.conditions.reminding import ask_for_consent
 from micro_projects.proposals.proposal import notifications, page_queries, queries, rules, urgent_actions
 from micro_projects.proposals.proposal.models import (
     DisclosedText,
@@ -213,6 +214,8 @@ def begin(by: Actor, proposal: Proposal, now: datetime) -> None:
     counted = due_queries.is_counted(queries.cycle_of(proposal).id)
     if counted:  # no council session can take it up any more
         transition_proposal(proposal, "defer", by=by, at=now, counted=True)
+    else:
+        ask_for_consent(proposal, now)
     notifications.send(
         [proposal.author_id], notifications.AFTER_COUNT if counted else notifications.BEGUN, proposal, now
     )

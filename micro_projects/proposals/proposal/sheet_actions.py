@@ -11,7 +11,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import notifications, queries, rules, seconding_queries
-from micro_projects.proposals.proposal.machine import MACHINE
+from micro_projects.proposals.proposal.actions import require_open_to_support
 from micro_projects.proposals.proposal.models import Proposal, Second
 from micro_projects.proposals.proposal.moving import is_worker, transition_proposal
 from micro_projects.web.access import permit
@@ -25,9 +25,7 @@ def second_sheet(by: Actor, proposal: Proposal, entries: Sequence[RollEntry], no
     permit(by, "proposal.second", proposal.place_id, proposal.path)
     require(is_worker(by, proposal.path), rules.NOT_AUTHOR)
     cycle = queries.cycle_of(proposal)
-    MACHINE.target(proposal.state, "second")
-    until = queries.seconding_until(cycle)
-    require(now < until, rules.SECONDING_OVER, until=until)
+    require_open_to_support(proposal, cycle, now)
     here = all(one.place_id == proposal.place_id and one.removed_at is None for one in entries)
     require(entries and here, rules.NOT_LISTED)
     require(all(one.person_id != proposal.author_id for one in entries), rules.OWN_PROPOSAL)
@@ -43,6 +41,6 @@ def second_sheet(by: Actor, proposal: Proposal, entries: Sequence[RollEntry], no
             by, "proposal.support", proposal.ref, now, on_behalf_of=one.person_id, **facts
         )
     db.session.flush()
-    if proposal.seconds >= cycle.pack.seconders:
+    if proposal.state == "submitted" and proposal.seconds >= cycle.pack.seconders:
         transition_proposal(proposal, "second", by=by, at=now, seconds=proposal.seconds)
         notifications.send([proposal.author_id], notifications.SECONDED, proposal, now)

@@ -148,7 +148,8 @@ def open_acts(sheet: ProposalPage, actor: Actor | None, until: datetime | None, 
         """Return whether the actor has permission `act` in the proposal's area."""
         return may(actor, act, p.place_id, p.path)
 
-    seconding = p.state == "submitted" and until is not None and now < until
+    in_time = p.state != "submitted" or (until is not None and now < until)
+    seconding = p.state in rules.OPEN_TO_SUPPORT and in_time and not sheet.carried_to
     listed = actor.roll_entry(p.place_id) is not None
     worker = can("proposal.prepare_screening")
     own = actor.person_id == p.author_id

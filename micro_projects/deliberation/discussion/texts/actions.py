@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters.actions import hand_over_followers
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.discussion import notifications, queries, rules
 from micro_projects.deliberation.discussion.models import Merge, MergePart
@@ -155,6 +156,7 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
     for _, p, _ in parts:
         if p.id != survivor.id:
             p.merged_into_id = survivor.id
+            hand_over_followers(p.ref, survivor.ref, now)
             transition_proposal(p, "merge", by=by, at=now, into=survivor.code)
         notifications.send([p.author_id], notifications.MERGED, p, now)
 
