@@ -34,11 +34,7 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
     """Return the template context of a user's task list: own tasks by deadline, tasks waiting on others and recent
     proposals.
     """
-    items: list[DeskItem] = []
-    for package in web_hooks.list_desk_items.kinds():
-        items += web_hooks.list_desk_items(package, who, now)
-    items.sort(key=lambda item: item.deadline or _NEVER)
-    known = [item for item in items if item.endpoint in current_app.view_functions]
+    known = _collect_items(who, now)
     lines = [_line(item, now) for item in known if not item.waits]
     return {
         "lines": lines,
@@ -61,6 +57,20 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
             for p, stopped in proposal_pages.newest_and_stopped(who.id)
         ],
     }
+
+
+def list_tasks(who: Actor, now: datetime) -> list[dict[str, Any]]:
+    """Return the template rows of the tasks that wait for the user."""
+    return [_line(item, now) for item in _collect_items(who, now) if not item.waits]
+
+
+def _collect_items(who: Actor, now: datetime) -> list[DeskItem]:
+    """Return every package's tasks for the user, by deadline."""
+    items: list[DeskItem] = []
+    for package in web_hooks.list_desk_items.kinds():
+        items += web_hooks.list_desk_items(package, who, now)
+    items.sort(key=lambda item: item.deadline or _NEVER)
+    return [item for item in items if item.endpoint in current_app.view_functions]
 
 
 def _line(item: DeskItem, now: datetime) -> dict[str, Any]:

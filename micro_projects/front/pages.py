@@ -33,6 +33,7 @@ from micro_projects.front.progress import Open, Progress, notice_line, open_to, 
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.batch import Slug
+from micro_projects.kernel.chinese import to_simplified
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require_found
 from micro_projects.proposals.listing.queries import counts_and_stopped
@@ -275,7 +276,7 @@ HELP = (
 
 def _asks(typed: str, words: str) -> bool:
     """Return whether the search text contains any of the space-separated `words`."""
-    return any(word in typed for word in words.split())
+    return any(word in to_simplified(typed) for word in words.split())
 
 
 def search(asked: Mapping[str, str]) -> dict[str, Any]:
@@ -289,7 +290,9 @@ def search(asked: Mapping[str, str]) -> dict[str, Any]:
     first = () if after_id() else first
     rows = search_queries.search_any(ways, [kind] if kind else [], "", after_id(), SIZE + 1, shown)
     nearly = not (first or rows or after_id())
-    if nearly:
+    if nearly and (topic := search_rules.extract_topic(typed)):
+        rows = search_queries.search_closest(search_rules.asked(topic), [kind] if kind else THINGS, FIRST)
+    elif nearly:
         rows = search_queries.search_any(search_rules.nearly(typed), [kind] if kind else [], limit=FIRST)
     found_page = page(rows, lambda row: row.id)
     return {

@@ -63,6 +63,12 @@ def desk() -> Any:
     return render_template("front/desk.html", **desks.desk(get_actor(), now()))
 
 
+@bp.app_template_global()
+def list_resident_tasks() -> list[dict[str, Any]]:
+    """Return a resident's open tasks for the top of the inbox. Staff work from the task list instead."""
+    return desks.list_tasks(get_actor(), now()) if get_actor().rolls else []
+
+
 @bp.get("/search")
 @allow("front.read")
 def search() -> Any:

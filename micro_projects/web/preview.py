@@ -125,6 +125,11 @@ def note(one: WouldPublish) -> None:
         collected.append(one)
 
 
+def show_text(words: str) -> None:
+    """Add to the preview a text that becomes public on its own page, outside the log."""
+    g.preview_text = words
+
+
 def digest_of(would: tuple[WouldPublish, ...]) -> str:
     """Return the SHA-256 hex digest of the disclosures, which the confirmation must submit."""
     return hashlib.sha256(canonical.dump([one.told() for one in would])).hexdigest()

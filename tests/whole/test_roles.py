@@ -45,6 +45,7 @@ COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "au
 MORE = {
     "audits.desk": 13,  # one statement for each group of red flags
     "front.desk": 40,
+    "letters.inbox": 40,  # begins with the task list
     "council.convene": 21,
     "council.convene_post": 21,
     "council.supplement": 21,

@@ -72,6 +72,7 @@ BY_WHOEVER_SEES_IT = {
     "neighbourhood.trouble_post",
     "neighbourhood.where",
     "neighbourhood.also",
+    "neighbourhood.change_category",
     "neighbourhood.follow_post",
     "neighbourhood.leave",
     "neighbourhood.reply",

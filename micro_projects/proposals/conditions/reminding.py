@@ -30,6 +30,16 @@ REMIND = N_(
     "您的提案《%(title)s》%(why)s签字盖章的原件请在%(until)s前交到社区窗口，"
     "到时还缺，就赶不上这一轮投票。要签的表可以在这里打印。"
 )
+GET_CONSENT = N_("您的提案《%(title)s》要有场地权利人的书面同意才能交付表决。要签的表可以在这里打印。")
+
+
+def ask_for_consent(proposal: Proposal, now: datetime) -> None:
+    """Notify the author if they have to obtain the site owner's consent."""
+    if "consent" in conditions.unmet(proposal):
+        message = build_message(GET_CONSENT, title=proposal.title)
+        send_notification(
+            [proposal.author_id], message, f"/proposals/{proposal.code}/conditions", now, at_once=True
+        )
 
 
 class _Waits(NamedTuple):
