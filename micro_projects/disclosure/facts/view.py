@@ -86,7 +86,7 @@ def block(
         tables.append(days)
         without = without | {"days", "names"}
     for key, value in sorted(facts.items(), key=lambda pair: _order(pair[0], at)):
-        if key in without or _nothing(value):
+        if key in without or _nothing(value) or (key, value) == ("estimate", 0):  # 0: left to staff
             continue
         # show a proposal's text inline rather than as a nested block
         if key == "text" and isinstance(value, dict):
@@ -303,7 +303,7 @@ def _glance(row: Mapping[str, Any]) -> list[FormattedFact | None]:
     vote, with None for empty ones.
     """
     text = row["text"] if isinstance(row.get("text"), dict) else {}
-    amount = row.get("price") or row.get("estimate") or text.get("estimate")
+    amount = row.get("price") or row.get("estimate") or text.get("estimate") or None
     why = _("：").join(format_fact(k, row[k]).text for k in ("ground", "reason") if row.get(k))
     return [
         FormattedFact(str(row.get("title") or text.get("title") or row.get("proposal") or "—")),
