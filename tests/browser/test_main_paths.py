@@ -29,16 +29,26 @@ def write(page: Page, title: str) -> None:
     page.get_by_label("现在有什么问题").fill("雨天站牌下没有遮挡，老人和孩子淋雨等车。")
     page.get_by_label("希望怎么办").fill("装一个六米长的雨棚，带一排座位。")
     page.get_by_label("地点").fill("莲花路北口公交站")
+    page.get_by_text("类别、受益人").click()
     page.get_by_label("哪些人受益").fill("每天约 400 位乘车的居民")
     page.get_by_label("工程").check()
     page.get_by_label("大约要多少钱").fill("86000")
+
+
+def send(page: Page, clicks: int = 1) -> None:
+    """Submit the form, and confirm if an earlier test left a similar proposal."""
+    page.get_by_role("button", name="提交提案").click(click_count=clicks)
+    page.wait_for_url(re.compile("/(submit|receipt)$"))
+    if page.url.endswith("/submit"):
+        page.get_by_role("button", name="提交提案").click(click_count=clicks)
+    page.wait_for_url("**/receipt")
 
 
 def test_a_draft_outlasts_a_refusal_and_not_signing_out(person: Person) -> None:
     page = person("proposing", "resident53").new_page()
     write(page, "没有送到的提案")
     page.evaluate("document.querySelector('main [name=csrf_token]').value = 'of yesterday'")
-    page.get_by_role("button", name="下一步：看相似提案").click()
+    page.get_by_role("button", name="提交提案").click()
     page.get_by_role("link", name="返回上一页").click()
     page.wait_for_load_state()
     assert page.get_by_label("标题").input_value() == "没有送到的提案"
@@ -58,9 +68,7 @@ def test_a_resident_drafts_submits_and_gets_a_receipt_and_a_neighbour_seconds(
     author.get_by_role("link", name="我要提案").click()
     assert author.url.endswith(NEW)
     write(author, title)
-    author.get_by_role("button", name="下一步：看相似提案").click()
-    assert author.get_by_role("heading", level=1).inner_text() == "提交前确认"
-    author.get_by_role("button", name="提交提案").click()
+    send(author)
     assert author.get_by_role("heading", level=1).inner_text() == "提案已收到"
     code = re.search(r"FT-LH-2026-\d{3}", author.inner_text("main"))
     assert code is not None
@@ -79,7 +87,7 @@ def test_half_a_form_keeps_what_was_typed(person: Person) -> None:
     page.goto(NEW)
     page.get_by_label("标题").fill("楼下装一排晾衣架")
     page.get_by_label("大约要多少钱").fill("一万")
-    page.get_by_role("button", name="下一步：看相似提案").click()
+    page.get_by_role("button", name="提交提案").click()
     assert page.get_by_label("标题").input_value() == "楼下装一排晾衣架"
     assert page.get_by_label("大约要多少钱").input_value() == "一万"
     assert page.get_by_role("alert").is_visible()
@@ -88,17 +96,13 @@ def test_half_a_form_keeps_what_was_typed(person: Person) -> None:
 def test_a_double_click_files_once_and_the_back_button_leads_to_the_receipt(person: Person) -> None:
     page = person("proposing", "resident54").new_page()
     write(page, "健身角换一张乒乓球台")
-    page.get_by_role("button", name="下一步：看相似提案").click()
-    page.get_by_role("button", name="提交提案").dblclick()
-    page.wait_for_url("**/receipt")
+    send(page, clicks=2)
     page.goto(f"{CYCLE}/proposals?q=乒乓球台")
     assert page.locator("main table tbody tr").count() == 1
 
     plain = person("proposing", "resident54", script=False).new_page()
     write(plain, "健身角加一盏灯")
-    plain.get_by_role("button", name="下一步：看相似提案").click()
-    plain.get_by_role("button", name="提交提案").click()
-    plain.wait_for_url("**/receipt")
+    send(plain)
     plain.wait_for_load_state()
     receipt = plain.url
     plain.go_back()
