@@ -12,6 +12,7 @@ from typing import Any
 from flask import url_for
 from flask_babel import gettext as _
 
+from micro_projects.community.letters.queries import follows
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.objections import holds as objection_holds
 from micro_projects.execution import hookspecs as project_hooks
@@ -24,6 +25,7 @@ from micro_projects.execution.procurement.tie_queries import barred_from
 from micro_projects.execution.project import page_queries, queries, rules
 from micro_projects.execution.project.machine import MILESTONE_STATES, STATES, TONES
 from micro_projects.execution.project.models import Wait
+from micro_projects.execution.project.news import list_news
 from micro_projects.execution.project.waiting import ASKS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
@@ -40,7 +42,7 @@ FEW = 5
 def project_page(code: str, now: datetime) -> dict[str, Any]:
     """Return the template context of a project's page.
 
-    Runs five queries, one for the oversight package and one more for a signed-in user's actions.
+    The number of queries does not depend on the project's history.
     """
     actor, today = get_actor_or_none(), now.astimezone(ZONE).date()
     whole = page_queries.load_project_page(code, actor.id if actor else 0, brief=True)
@@ -76,6 +78,8 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         "tone": TONES[project.state],
         "done": done,
         "sentence": _sentence(whole, done),
+        "news": list_news(project),
+        "following": actor is not None and follows(actor.id, project.id),
         "plan": plan,
         "rows": milestone_plan.shortened(plan.rows, FEW) if plan else [],
         "photo": next((line for line in reversed(lines) if line.photo), None),

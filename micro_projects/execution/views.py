@@ -4,18 +4,17 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import render_template, url_for
+from flask import render_template
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds import rules as ledger_rules
+from micro_projects.execution.list_views import render_projects
 from micro_projects.execution.pages import project_page
 from micro_projects.execution.project import page_queries
-from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.kernel.batch import Slug
-from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 
@@ -46,17 +45,4 @@ def postings(code: str) -> Any:
 @allow("project.read")
 def projects(place: str, year: Slug) -> Any:
     """List a cycle's projects with their progress, paginated."""
-    community, cycle = places.place(place), cycles.cycle(place, year)
-    rows = page_queries.listed(cycle.id, now(), paging.after_id(), paging.SIZE + 1)
-    page = paging.page(rows, key=lambda row: row.id)
-    more = url_for("projects.projects", place=place, year=year, after=page.next_key) if page.next_key else ""
-    return render_template(
-        "execution/projects.html",
-        place=community,
-        year=year,
-        rows=page.rows,
-        next_url=more,
-        first_url=url_for("projects.projects", place=place, year=year) if paging.after_id() else "",
-        states=STATES,
-        tones=TONES,
-    )
+    return render_projects(places.place(place), cycles.cycle(place, year))

@@ -2,7 +2,9 @@
 
 from flask import Blueprint
 
+from micro_projects.front.current_community import remember_visit
 from micro_projects.front.place_names import called
 
 bp = Blueprint("front", __name__)
 bp.add_app_template_filter(called)
+bp.after_app_request(remember_visit)

@@ -8,13 +8,14 @@ from typing import Any, NamedTuple
 from flask import url_for
 from flask_babel import gettext as _
 
-from micro_projects.front import pages, rules
+from micro_projects.community.places.models import Place
+from micro_projects.front import current_community, pages, rules
 from micro_projects.front.links import link
 from micro_projects.kernel.actor import Actor
-from micro_projects.web.formatting import last_minute
+from micro_projects.web.formatting import build_tel_url, last_minute
 
 MOST = 3
-"""The maximum number of buttons for community actions, before the inbox, sign-in and help buttons."""
+"""The maximum number of buttons for community actions, before those that are always there."""
 
 
 class Act(NamedTuple):
@@ -27,9 +28,9 @@ class Act(NamedTuple):
     """Whether it is the main pending action, displayed in red."""
 
 
-def home(who: Actor | None, now: datetime) -> dict[str, Any]:
+def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> dict[str, Any]:
     """Return the template context of the large-print home page: the community's progress and the buttons."""
-    told = pages.home(who, now)
+    told = pages.home(who, now, preferred)
     first, open_now = told["first"], told["open_now"]
     acts = []
     if open_now:
@@ -37,10 +38,23 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
         voted = open_now.what in (_(rules.VOTED.what), _(rules.HOUSEHOLD_VOTED.what))
         acts = [Act(open_now.what, until, open_now.url, not voted)]
         acts += [Act(label, "", url) for label, url in open_now.more][: MOST - 1]
+    place = preferred or (first.place if first else current_community.find_current(who))
+    if place and place.uses("service_requests"):
+        acts.append(
+            Act(
+                _("反映问题"),
+                _("灯坏了、垃圾没人收，告诉社区"),
+                url_for("neighbourhood.trouble", place=place.code),
+            )
+        )
+    if who is not None:
+        acts.append(Act(_("我的待办"), _("等您办的事和您的提案"), url_for("front.desk")))
     if who is None:
         acts.append(Act(_("登录"), _("登录以后才能提案和投票"), link("people.sign_in")))
         acts.append(Act(_("注册"), _("开通账号，要用身份证和手机"), link("people.register")))
     elif who.unread:
         acts.append(Act(_("查看消息"), _("有 %(n)d 条未读", n=who.unread), link("letters.inbox")))
+    if place and (call := build_tel_url(place.phone)):
+        acts.append(Act(_("给社区打电话"), place.phone, call))
     acts.append(Act(_("找人帮忙"), _("社区的地址和电话"), url_for("front.help_page")))
     return {"first": first, "acts": acts}

@@ -7,11 +7,13 @@ from typing import Any
 
 from flask import current_app, request
 
+from micro_projects.front import current_community, menu
 from micro_projects.front.links import link
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import is_rehearsal
 from micro_projects.web.context import get_actor_or_none, now
-from micro_projects.web.i18n.locale import catalogue, language
+from micro_projects.web.i18n.locale import language
+from micro_projects.web.security import if_a_page, referring_path, same_site
 
 SERVING = frozenset({"worker"})
 """Roles that staff the assisted-service counter, unless held at grid level. Other users get the help page."""
@@ -21,10 +23,16 @@ _COMMUNITY_DEPTH = 3
 
 
 def frame() -> dict[str, Any]:
-    """Return the base template's context. It runs no queries beyond loading the current user."""
+    """Return the base template's context. It needs only the current user and the cached communities."""
     who, settings, url_for = get_actor_or_none(), current_app.extensions["settings"], current_app.url_for
+    place = current_community.find_current(who)
     return {
-        "nav": _navigation(who),
+        "my_community": place,
+        "uses_feature": lambda feature: place is None or place.uses(feature),
+        "nav": menu.build_links(menu.SECTIONS, place),
+        "nav_more": menu.build_links(menu.COMMUNITY_PAGES, place),
+        "nav_staff": menu.build_staff_links(who, place),
+        "back_link": _find_way_back(),
         "whose": _whose(who) if who else "",
         "lang": language(),
         "large_print": request.cookies.get(SIZE_COOKIE) == "large",
@@ -45,38 +53,19 @@ def _whose(who: Actor) -> str:
     return hmac.digest(str(current_app.secret_key).encode(), f"draft {who.id}".encode(), "sha256").hex()[:12]
 
 
-def _navigation(who: Actor | None) -> list[dict[str, Any]]:
-    """Return the navigation links (label, URL, whether current) for the user's roles."""
-    _, url_for = catalogue().gettext, current_app.url_for
-    items = [(_("首页"), url_for("front.home"))]
-    if who is not None:
-        mine = own_community(who)
-        if mine:
-            items.append((_("我的社区"), url_for("front.community", place=mine)))
-            if notices := link("notices.of_place", place=mine):
-                items.append((_("公示"), notices))
-        items.append((_("待办"), url_for("front.desk")))
-        if letters := link("letters.inbox"):
-            items.append((_("消息 %(n)d") % {"n": who.unread} if who.unread else _("消息"), letters))
-        if "admin" in who.roles:
-            items.append((_("账号和角色"), url_for("people.administration")))
-        if "auditor" in who.roles and (audit := link("audits.desk")):
-            items.append((_("审计"), audit))
-    if search := link("front.search"):
-        items.append((_("搜索"), search))
-    serves = who is not None and any(
-        held.role in SERVING and held.path.count("/") <= _COMMUNITY_DEPTH for held in who.holdings
-    )
-    items.append((_("代办"), url_for("counter.start" if serves else "front.help_page")))
-    here = request.path
-    return [{"label": label, "url": url, "current": here == url} for label, url in items]
-
-
 def own_community(who: Actor) -> str:
     """Return the code of the user's community, from the roll or else a role held there; empty if there is none."""
     paths = [r.path for r in who.rolls] + [h.path for h in who.holdings]
     deep = (path.strip("/").split("/") for path in paths)
     return next((parts[_COMMUNITY_DEPTH - 1] for parts in deep if len(parts) == _COMMUNITY_DEPTH), "")
+
+
+def _find_way_back() -> str:
+    """Return where 长辈版's back button leads without JavaScript: the previous page, otherwise the home page."""
+    previous = (
+        if_a_page(same_site(referring_path(), "/")) if request.cookies.get(SIZE_COOKIE) == "large" else ""
+    )
+    return previous if previous and previous != _here() else current_app.url_for("front.home")
 
 
 def _here() -> str:

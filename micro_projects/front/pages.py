@@ -25,7 +25,7 @@ from micro_projects.deliberation.forums import queries as forums
 from micro_projects.deliberation.forums.models import Forum
 from micro_projects.deliberation.forums.rules import FORMS as FORUM_FORMS
 from micro_projects.execution.funds.year.queries import load_year_totals
-from micro_projects.front import five, lists, queries, search_queries, search_rules
+from micro_projects.front import five, lists, overview, queries, search_queries, search_rules
 from micro_projects.front.links import link
 from micro_projects.front.models import SearchEntry
 from micro_projects.front.place_names import called
@@ -40,7 +40,6 @@ from micro_projects.proposals.listing.queries import counts_and_stopped
 from micro_projects.proposals.proposal import owed_queries
 from micro_projects.proposals.proposal.life import STEPS, state_names
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.supervision.library import queries as library
 from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import pages as round_pages
 from micro_projects.voting.rounds import queries as voting
@@ -52,7 +51,7 @@ from micro_projects.web.paging import SIZE, after_id, page
 
 T = TypeVar("T")
 
-DONE = 3
+DONE = overview.PROJECTS
 """How many finished projects the home and community pages show."""
 
 SHOWN_IN_FULL = 5
@@ -74,33 +73,42 @@ MAIN_RULES = frozenset(
 """The rules displayed on a cycle's page without expanding."""
 
 
-def home(who: Actor | None, now: datetime) -> dict[str, Any]:
-    """Return the home page's context: communities' cycle progress (the user's own first), running notices and
-    overdue approvals.
+def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> dict[str, Any]:
+    """Return the home page's context: communities' cycle progress (the `preferred` one and the user's own
+    first), running notices and overdue approvals.
     """
     every, owed = places.communities(), owed_queries.owed("", now)
     mine = {r.place_id for r in who.rolls} | {h.place_id for h in who.holdings} if who else set()
     known, directory = {p.id: p for p in every}, places.directory(every)
+    chosen = preferred.id if preferred else 0
     if directory:
-        every = _foremost(every, mine)
+        every = _foremost(every, mine | {chosen})
     years = queries.newest_cycles([p.id for p in every])
     newest = [y.cycle.id for y in years.values()]
-    shown = queries.notices(newest, "", now)
     having = [place for place in every if place.id in years]
-    having.sort(key=lambda place: (place.id not in mine, years[place.id].cycle.state != "open", place.code))
+    having.sort(
+        key=lambda place: (
+            place.id != chosen,
+            place.id not in mine,
+            years[place.id].cycle.state != "open",
+            place.code,
+        )
+    )
+    # In a large district, other communities' notices would crowd out this one's.
+    shown = queries.notices(newest, having[0].path if directory and having else "", now)
     sessions, rounds = queries.meetings("", now, newest, open_in=having[0].id if having else 0)
     posted, votes = _by_cycle(shown, lambda s: s.notice.cycle_id), _by_cycle(rounds, lambda r: r.cycle_id)
     lines = []
     for n, place in enumerate(having):
         key = years[place.id].cycle.id
         lines.append(progress(place, years[place.id], posted[key], votes[key], now, dated=n <= SHOWN_IN_FULL))
-    own = [line for line in lines if line.place.id in mine]
-    first = own[0] if own else lines[0] if lines else None
+    first = lines[0] if lines else None
+    own = first is not None and first.place.id in mine
     next_door = first and who and who.rolls and not own and not who.roles_in(first.place.path)
     here = [s for s in sessions if first and s.place_id == first.place.id]
     return {
         "first": first,
-        "own": bool(own),
+        "own": own,
         "vote_day": first.dates[RESOLVE]
         if first and 0 <= first.standing.at < RESOLVE and not first.by_council
         else "",
@@ -109,8 +117,12 @@ def home(who: Actor | None, now: datetime) -> dict[str, Any]:
         "others": [line for line in lines if line is not first][SHOWN_IN_FULL:],
         "without": [p for p in every if p.id not in years],
         "directory": directory,
-        "running": _running(shown, known, now),
-        "done": library.newly_done(first.place.id, DONE) if first else [],
+        "running": _running([s for s in shown if first and s.notice.place_id == first.place.id], known, now),
+        "elsewhere": _running(
+            [s for s in shown if not first or s.notice.place_id != first.place.id], known, now
+        ),
+        "sessions": [_session_line(s) for s in here],
+        "overview": overview.build_overview(first.place, first.cycle, now) if first else None,
         "overdue": _overdue(owed.approvals, now),
         "not_ratified": owed.not_ratified,
     }
@@ -229,7 +241,7 @@ def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
         "line": line,
         "open_now": _open_now(who, place, line, sessions),
         "running": listed,
-        "done": library.newly_done(place.id, DONE),
+        "overview": overview.build_overview(place, own, now) if own else None,
         "sessions": [_session_line(s) for s in sessions],
         "forums": [_forum_line(f) for f in forums.coming(place.path)],
         "rounds": [

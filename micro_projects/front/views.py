@@ -10,7 +10,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.founding.checks import UNFOUNDED
 from micro_projects.founding.queries import is_founded
-from micro_projects.front import desks, easy, pages, queries
+from micro_projects.front import current_community, desks, easy, pages, queries
 from micro_projects.front.blueprint import bp
 from micro_projects.front.frame import SIZE_COOKIE
 from micro_projects.kernel.batch import Slug
@@ -26,9 +26,15 @@ YEAR = 365 * 24 * 3600
 @allow("front.read")
 def home() -> Any:
     """Show the home page, or its simplified version in large-print mode (长辈版)."""
+    who = get_actor_or_none()
+    preferred = current_community.find_preferred(who)
     if request.cookies.get(SIZE_COOKIE) == "large":
-        return render_template("front/easy.html", **easy.home(get_actor_or_none(), now()))
-    return render_template("front/home.html", **pages.home(get_actor_or_none(), now()))
+        template, context = "front/easy.html", easy.home(who, now(), preferred)
+    else:
+        template, context = "front/home.html", pages.home(who, now(), preferred)
+    if context["first"] and not preferred:
+        current_community.mark_visited(context["first"].place)
+    return render_template(template, **context)
 
 
 @bp.get("/c/<place>")
@@ -79,7 +85,7 @@ def search() -> Any:
 @bp.get("/help")
 @allow("front.read")
 def help_page() -> Any:
-    """Show how to get assisted service in person (代办)."""
+    """Show the guides, and how to get assisted service in person (代办)."""
     return render_template("front/help.html", places=places.communities())
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import render_template, request, url_for
+from flask import render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.places import map_queries
@@ -14,26 +14,23 @@ from micro_projects.cycles.pack import KINDS
 from micro_projects.disclosure.objections import holds
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.refusal import require
-from micro_projects.kernel.text import clean_line
 from micro_projects.proposals import due_queries, late
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
-from micro_projects.proposals.listing.queries import counts_and_stopped
+from micro_projects.proposals.listing.pages import render_proposals
 from micro_projects.proposals.photos import queries as photo_queries
 from micro_projects.proposals.points import queries as point_queries
-from micro_projects.proposals.points import showing as point_showing
 from micro_projects.proposals.proposal import deferring, page_queries, queries, rules, showing, withheld
 from micro_projects.proposals.proposal.forms import PlainForm
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
-from micro_projects.proposals.proposal.life import FREE, GROUPS, STEPS, TONES, state_names
+from micro_projects.proposals.proposal.life import FREE, TONES
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.proposal.models import HasText, ProposalVersion
 from micro_projects.proposals.proposal.moving import is_worker
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.versions.showing import field_changes
-from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.optimistic_lock import record_version
@@ -52,72 +49,7 @@ WORDS = {
 @allow("proposal.read")
 def listing(place: str, year: Slug) -> Any:
     """List a cycle's proposals, with filters, search and a map."""
-    community, cycle = places.place(place), cycles.cycle(place, year)
-    group, kind = request.args.get("part", ""), request.args.get("kind", "")
-    typed = clean_line(request.args.get("q", "", type=str)[:80])
-    states = GROUPS[group][1] if group in GROUPS else ()
-    kind = kind if kind in KINDS else ""
-    rows = page_queries.listing(cycle.id, states, kind, typed, paging.after_id(), paging.SIZE + 1)
-    counts, stopped = counts_and_stopped(cycle.id)
-    ordered = sum(counts.get(state, 0) for state in GROUPS["urgent"][1])
-    ordered += sum(state == "withdrawn" for state in stopped.values())
-    window = cycles.phases(cycle.id)["proposing"]
-    open_now = (
-        cycle.state == "open"
-        and window.starts_at <= now()
-        and (window.ends_at is None or now() < window.ends_at)
-    )
-    page = paging.page(rows, lambda row: row.number)
-    return render_template(
-        "proposals/listing.html",
-        place=community,
-        cycle=cycle,
-        page=page,
-        map=point_showing.located(
-            [point_showing.Row(row.number, row.code, row.title, address(row.code)) for row in page.rows],
-            point_queries.of([row.code for row in page.rows]),
-        ),
-        parts=_parts(community.code, year, group, kind, counts),
-        sorts=_sorts(community.code, year, group, kind),
-        total=sum(counts.values()) - ordered,
-        stopped=dict.fromkeys(stopped, STEPS["proposal.stop"]),
-        group=group,
-        kind=kind,
-        typed=typed,
-        open_now=open_now,
-        **WORDS | {"states": state_names(cycle.pack.resolve_by)},
-    )
-
-
-def _parts(place: str, year: Slug, group: str, kind: str, counts: dict[str, int]) -> list[Any]:
-    """Return the status filter tabs of a cycle's proposal list as (label with count, URL, whether selected)."""
-
-    def to(part: str | None) -> str:
-        """Return the list URL filtered by status group `part`."""
-        return url_for("proposals.listing", place=place, year=year, part=part, kind=kind or None)
-
-    every = (_("全部（%(n)s）", n=sum(counts.values())), to(None), group not in GROUPS)
-    return [
-        every,
-        *(
-            (
-                _("%(part)s（%(n)s）", part=_(word), n=sum(counts.get(s, 0) for s in states)),
-                to(name),
-                name == group,
-            )
-            for name, (word, states) in GROUPS.items()
-        ),
-    ]
-
-
-def _sorts(place: str, year: Slug, group: str, kind: str) -> list[Any]:
-    """Return the kind filter tabs of a cycle's proposal list as (label, URL, whether selected)."""
-
-    def to(sort: str | None) -> str:
-        """Return the list URL filtered by kind `sort`."""
-        return url_for("proposals.listing", place=place, year=year, part=group or None, kind=sort)
-
-    return [(_("各类"), to(None), not kind), *((_(word), to(k), k == kind) for k, word in KINDS.items())]
+    return render_proposals(places.place(place), cycles.cycle(place, year))
 
 
 def _lacking(sheet: page_queries.ProposalPage, why: str) -> list[str]:

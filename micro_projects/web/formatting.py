@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+import unicodedata
 from datetime import date, datetime, timedelta
 from typing import Any
 from zoneinfo import ZoneInfo
@@ -78,6 +80,28 @@ def money(value: Money | None) -> str:
     return "—" if value is None else str(value)
 
 
+def format_spoken_money(value: Money | None, *, lang: str | None = None) -> str:
+    """Format an amount as people say it, such as ``20万元`` or ``¥200,000``. It is shortened but never rounded."""
+    if value is None:
+        return "—"
+    plain = str(value).removesuffix(".00")
+    if (lang or language()) != "zh":
+        return plain
+    for unit, yuan in (("亿", 10**8), ("万", 10**4)):  # zh only
+        hundredths, rest = divmod(value.fen, yuan)
+        if hundredths >= 100 and not rest:
+            number = f"{hundredths // 100}.{hundredths % 100:02d}".rstrip("0").rstrip(".")
+            return f"{number}{unit}元"  # zh only
+    return f"{plain.replace('¥', '')}元"  # zh only
+
+
+def build_tel_url(text: str) -> str:
+    """Return a ``tel:`` URL for the first phone number in `text`, or "" if there is none."""
+    # A space after five or more digits separates two numbers; after fewer, the groups of one.
+    found = re.search(r"\+?\d(?:[\d()-]|(?<!\d{5}) )+\d", unicodedata.normalize("NFKC", text), re.ASCII)
+    return "tel:" + re.sub(r"[() -]", "", found[0]) if found else ""
+
+
 def change(value: Money) -> str:
     """Format a difference in money with its sign, such as ``+¥120.00``."""
     return f"+{value}" if value > ZERO else str(value)
@@ -93,6 +117,8 @@ def init(app: Flask) -> None:
     """Register the formatting functions as template filters."""
     app.add_template_filter(get_place_name, "named")
     app.add_template_filter(money, "money")
+    app.add_template_filter(format_spoken_money, "spoken")
+    app.add_template_filter(build_tel_url, "tel_url")
     app.add_template_filter(change, "change")
     app.add_template_filter(moment, "moment")
     app.add_template_filter(day, "day")

@@ -31,7 +31,7 @@ def test_the_first_page_names_all_under_their_sub_districts(client, codes):
     client.get("/")
     with counted() as asked:
         page = client.get("/").text
-    assert len(asked) <= VISITOR
+    assert len(asked) <= VISITOR + 2  # the sub-districts, and which communities have a cycle
     assert "<h1>莲花社区</h1>" in page
     assert 'href="#communities"' in page
     listed = page.partition("<h3>北山街道</h3>")[2]

@@ -20,9 +20,10 @@ def counted() -> Iterator[list[str]]:
     """Yield a list that collects the SQL statements executed during the block."""
     asked: list[str] = []
 
-    def hear(connection: Any, cursor: Any, statement: str, *more: Any) -> None:
-        """Record a statement unless it is in `_FREE`."""
-        if not statement.lstrip().upper().startswith(_FREE):
+    def hear(connection: Any, cursor: Any, statement: str, values: Any, context: Any, many: bool) -> None:
+        """Record a statement, unless it is in `_FREE` or refreshes a cache by the minute rather than by request."""
+        cached = context is not None and context.execution_options.get("fills_process_cache")
+        if not cached and not statement.lstrip().upper().startswith(_FREE):
             asked.append(" ".join(statement.split()))
 
     event.listen(Engine, "before_cursor_execute", hear)

@@ -46,6 +46,7 @@ MORE = {
     "audits.desk": 13,  # one statement for each group of red flags
     "front.desk": 40,
     "letters.inbox": 40,  # begins with the task list
+    "front.community": 12,  # as the home page, with its staff, forums and headline counts
     "council.convene": 21,
     "council.convene_post": 21,
     "council.supplement": 21,

@@ -17,19 +17,23 @@ from babel.messages.pofile import read_po
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from micro_projects.kernel.money import Money
+from micro_projects.web.formatting import build_tel_url, format_spoken_money, get_place_name
 from micro_projects.web.i18n.locale import in_english
 from tests.browser.gallery.samples import samples
 
 ROOT = Path(__file__).resolve().parents[3]
 WEEKDAYS = "一二三四五六日"
+SECTIONS = {
+    "home": "首页",
+    "proposals": "提案",
+    "votes": "投票",
+    "notices": "公示",
+    "projects": "项目",
+    "me": "我的",
+}
 NAV = [
-    {"label": "首页", "url": "/", "current": True},
-    {"label": "提案", "url": "/proposals", "current": False},
-    {"label": "议事会", "url": "/sessions", "current": False},
-    {"label": "投票", "url": "/rounds", "current": False},
-    {"label": "项目", "url": "/projects", "current": False},
-    {"label": "公示", "url": "/notices", "current": False},
-    {"label": "搜索", "url": "/search", "current": False},
+    {"label": label, "url": f"/{icon}", "icon": icon, "current": icon == "home"}
+    for icon, label in SECTIONS.items()
 ]
 
 
@@ -78,6 +82,7 @@ def environment(lang: str = "zh") -> Environment:
         newstyle=True,
     )
     jinja.filters |= {"money": str, "day": show_day, "moment": show_moment, "last_minute": show_last_minute}
+    jinja.filters |= {"named": get_place_name, "spoken": format_spoken_money, "tel_url": build_tel_url}
     jinja.globals |= {
         "url_for": lambda endpoint, **_: "/" + endpoint.replace(".", "/"),
         "csp_nonce": lambda: "n",
@@ -92,9 +97,13 @@ def environment(lang: str = "zh") -> Environment:
 def context(lang: str, large: bool, signed_in: bool) -> dict[str, Any]:
     """What the application gives every page."""
     return {
-        "me": SimpleNamespace(name="陈**", person_id=1) if signed_in else None,
+        "me": SimpleNamespace(name="陈**", person_id=1, unread=2) if signed_in else None,
         "nav": NAV,
-        "place_name": "莲花社区",
+        "nav_more": [{"label": "帮助和代办", "url": "/help", "icon": "", "current": False}],
+        "nav_staff": [{"label": "待办", "url": "/desk", "icon": "", "current": False}] if signed_in else [],
+        "my_community": SimpleNamespace(name="莲花社区", phone="0000-1234567"),
+        "uses_feature": lambda feature: True,
+        "back_link": "/",
         "lang": lang,
         "large_print": large,
         "request": SimpleNamespace(full_path="/gallery?"),

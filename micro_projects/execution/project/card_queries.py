@@ -1,0 +1,132 @@
+"""Queries for lists of project cards, including projects known only from an imported ledger."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from sqlalchemy import Row, Select, case, func, literal, null, or_, select, tuple_, union, union_all
+from sqlalchemy.orm import aliased
+
+from micro_projects.community.files.models import File
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.cycles.models import Cycle
+from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.milestones.models import Milestone
+from micro_projects.execution.project.models import Project, Wait
+from micro_projects.extensions import db
+from micro_projects.proposals.photos import queries as photos
+from micro_projects.web.converters import parse_integer
+
+FINISHED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations")
+"""States in which the work is done, whatever paperwork remains."""
+STAGE = case(
+    (Project.state.in_(FINISHED), "finished"), (Project.state == "terminated", "terminated"), else_="running"
+)
+_ONLY_IMPORTED = (ImportedProject.project_id.is_(None), ImportedProject.withdrawn_at.is_(None))
+
+
+@dataclass(frozen=True, slots=True)
+class ProjectFilter:
+    """Which projects to list, and in what order. Empty fields match everything."""
+
+    stage: str = ""
+    kind: str = ""
+    words: str = ""
+    year: int = 0
+    cycle_id: int = 0
+    sort: str = ""
+
+
+def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
+    """Build the query for what the cards of a community's projects show."""
+    before, after = aliased(File), aliased(File)
+    acceptance = select(func.max(Acceptance.id)).where(Acceptance.project_id == Project.id).correlate(Project)
+    done = select(func.coalesce(func.sum(Milestone.weight), 0)).where(
+        Milestone.contract_id == Contract.id, Milestone.state == "verified"
+    )
+    late = select(func.count()).where(
+        Wait.project_id == Project.id, Wait.met_at.is_(None), Wait.due_at <= now
+    )
+    return (
+        select(
+            Project.id.label("id"),
+            SubjectRow.code,
+            SubjectRow.cycle_id,
+            Cycle.year,
+            Project.title,
+            Project.kind,
+            Project.state,
+            STAGE.label("stage"),
+            Project.approved,
+            Contractor.name.label("contractor"),
+            Contract.ends_on,
+            done.correlate(Contract).scalar_subquery().label("done"),
+            late.correlate(Project).scalar_subquery().label("late"),
+            case((after.id.is_not(None), before.token)).label("before"),
+            func.coalesce(after.token, photos.first(Project.proposal_id)).label("photo"),
+        )
+        .select_from(SubjectRow)
+        .join(Project, Project.id == SubjectRow.id)
+        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
+        .outerjoin(Contract, (Contract.project_id == Project.id) & Contract.ended_at.is_(None))
+        .outerjoin(Contractor, Contractor.id == Contract.contractor_id)
+        .outerjoin(Acceptance, Acceptance.id == acceptance.scalar_subquery())
+        .outerjoin(before, before.id == Acceptance.before_file_id)
+        .outerjoin(after, after.id == Acceptance.after_file_id)
+        .where(SubjectRow.place_id == place_id, SubjectRow.kind == Project.KIND)
+    )
+
+
+def _select_imported_cards(place_id: int, columns: Sequence[str]) -> Select[*tuple[Any, ...]]:
+    """Build the query for the same columns of imported projects; NULL where a ledger says nothing."""
+    line = ImportedProject
+    known: dict[str, Any] = {
+        "code": line.code,
+        "year": line.year,
+        "title": line.title,
+        "kind": line.kind,
+        "state": literal("imported"),
+        "stage": case((line.stage.in_(("finished", "terminated")), line.stage), else_="running"),
+        "approved": line.budget,
+        "contractor": line.contractor,
+    }
+    query = select(*(known.get(name, null()).label(name) for name in columns))
+    return query.where(line.place_id == place_id, *_ONLY_IMPORTED)
+
+
+def list_cards(
+    place_id: int, wanted: ProjectFilter, now: datetime, after: str, limit: int
+) -> Sequence[Row[*tuple[Any, ...]]]:
+    """Return a page of cards that follows the project whose code (or id) is `after`."""
+    own = select_cards(place_id, now)
+    cards = union_all(own, _select_imported_cards(place_id, own.selected_columns.keys())).cte("cards")
+    card = cards.c
+    first = {"dearest": -card.approved, "cheapest": card.approved}.get(wanted.sort, -card.year)
+    query = select(cards).order_by(first, card.code).limit(limit)
+    for column, value in ((card.stage, wanted.stage), (card.kind, wanted.kind), (card.year, wanted.year)):
+        if value:
+            query = query.where(column == value)
+    if wanted.cycle_id:
+        query = query.where(or_(card.cycle_id == wanted.cycle_id, card.cycle_id.is_(None)))
+    if wanted.words:
+        query = query.where(
+            card.title.icontains(wanted.words, autoescape=True) | (card.code == wanted.words.upper())
+        )
+    if after:
+        last = select(first, card.code).where((card.code == after) | (card.id == (parse_integer(after) or 0)))
+        query = query.where(tuple_(first, card.code) > last.correlate(None).scalar_subquery())
+    return db.session.execute(query).all()
+
+
+def list_years(place_id: int) -> list[int]:
+    """Return the years in which a community has projects, newest first."""
+    own = select(Cycle.year).join(SubjectRow, SubjectRow.cycle_id == Cycle.id)
+    own = own.where(SubjectRow.place_id == place_id, SubjectRow.kind == Project.KIND)
+    imported = select(ImportedProject.year).where(ImportedProject.place_id == place_id, *_ONLY_IMPORTED)
+    return sorted(db.session.scalars(union(own, imported)), reverse=True)

@@ -1,0 +1,100 @@
+"""The community that the menu leads to, and the cookie that remembers it.
+
+Every page needs it, so each process caches the list of communities for a minute.
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Mapping
+
+from flask import Response, current_app, has_app_context, request
+from sqlalchemy import event, select
+from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy.orm import Session
+
+from micro_projects.community.places.models import Place
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+
+log = logging.getLogger(__name__)
+COOKIE = "community"
+COOKIE_SECONDS = 365 * 24 * 3600
+CACHE_SECONDS = 60
+_CACHE = "communities"
+_VISITED = "micro_projects.visited_community"
+
+
+def load_communities() -> Mapping[str, Place]:
+    """Return all communities by code. They belong to no session and must not be changed."""
+    cached: tuple[float, dict[str, Place]] = current_app.extensions.get(_CACHE, (0, {}))
+    expires, communities = cached
+    if communities and time.monotonic() < expires:
+        return communities
+    query = select(Place).where(Place.level == "community").order_by(Place.code)
+    try:
+        # Error pages have a menu too, and the request's own transaction may have failed.
+        with Session(db.engine) as session:
+            rows = session.scalars(query.execution_options(fills_process_cache=True))
+            communities = {place.code: place for place in rows}
+    except SQLAlchemyError:
+        log.warning("could not refresh the menu's list of communities")
+    current_app.extensions[_CACHE] = (time.monotonic() + CACHE_SECONDS, communities)
+    return communities
+
+
+@event.listens_for(Place, "after_insert")
+@event.listens_for(Place, "after_update")
+def _clear_cache(*_event: object) -> None:
+    """Show a change at once in the process that made it."""
+    if has_app_context():
+        current_app.extensions.pop(_CACHE, None)
+
+
+def find_preferred(who: Actor | None) -> Place | None:
+    """Return the community last visited; for a user who lives or works in communities, always one of those."""
+    communities = load_communities()
+    remembered = communities.get(request.cookies.get(COOKIE, ""))
+    paths = [roll.path for roll in who.rolls] + [held.path for held in who.bound_by] if who else []
+    if not paths:
+        return remembered
+    if remembered and any(remembered.path.startswith(p) or p.startswith(remembered.path) for p in paths):
+        return remembered
+    return next(
+        (communities[code] for path in paths for code in path.split("/") if code in communities), None
+    )
+
+
+def find_current(who: Actor | None) -> Place | None:
+    """Return the community of this page, else the preferred one, else the first in the user's area."""
+    if place := request.environ.get(_VISITED) or _find_in_url():
+        return mark_visited(place)
+    areas = tuple(held.path for held in who.holdings) if who else ()
+    candidates = (one for one in load_communities().values() if not areas or one.path.startswith(areas))
+    return find_preferred(who) or next(candidates, None)
+
+
+def mark_visited(place: Place) -> Place:
+    """Make `place` the community of this page, and return it."""
+    request.environ[_VISITED] = place
+    return place
+
+
+def _find_in_url() -> Place | None:
+    """Return the community named in the URL, by its own code or by one such as ``FT-LH-2026-001``."""
+    arguments, communities = request.view_args or {}, load_communities()
+    code = str(arguments.get("place") or arguments.get("code") or "")
+    while code and code not in communities:
+        code = code.rpartition("-")[0]
+    return communities.get(code)
+
+
+def remember_visit(response: Response) -> Response:
+    """Store the community of the page just shown in a cookie."""
+    place = request.environ.get(_VISITED)
+    is_page = request.method == "GET" and response.status_code == 200 and response.mimetype == "text/html"
+    if place and is_page and not response.cache_control.public and request.cookies.get(COOKIE) != place.code:
+        secure = bool(current_app.config["SESSION_COOKIE_SECURE"])
+        response.set_cookie(COOKIE, place.code, COOKIE_SECONDS, secure=secure, httponly=True, samesite="Lax")
+    return response

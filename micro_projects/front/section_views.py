@@ -1,0 +1,64 @@
+"""Menu destinations that do not depend on the year: a community's proposals and votes, and "me"."""
+
+from __future__ import annotations
+
+from flask import redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
+
+from micro_projects.community.places import queries as places
+from micro_projects.cycles import queries as cycles
+from micro_projects.front import queries
+from micro_projects.front.blueprint import bp
+from micro_projects.voting.keepers.queries import get_closing_time
+from micro_projects.voting.rounds import pages as round_pages
+from micro_projects.web.access import allow
+from micro_projects.web.context import now
+
+
+@bp.get("/c/<place>/proposals")
+@allow("front.read")
+def open_proposals(place: str) -> ResponseReturnValue:
+    """Redirect to the proposals of the community's open or latest cycle."""
+    community = places.community(place)
+    cycle = cycles.binding(community.id)
+    if cycle is None:
+        return render_template("front/no_proposals.html", place=community)
+    return redirect(url_for("proposals.listing", place=place, year=cycle.slug))
+
+
+@bp.get("/c/<place>/votes")
+@allow("front.read")
+def list_votes(place: str) -> str:
+    """List a community's votes of all years, newest first, each leading to its ballot or result."""
+    community, at = places.community(place), now()
+    years = {year.cycle.id: year for year in queries.cycles_of(community.id)}
+    _sessions, rounds = queries.meetings(community.path, at)
+    votes = [
+        {
+            "round": one,
+            "cycle": years[one.cycle_id].cycle,
+            "title": round_pages.title_of(one),
+            "state": round_pages.state_of(one),
+            "closes": get_closing_time(one, at),
+            "is_open": one.state == "open" and one.resolve_by == "residents" and at < one.closes_at,
+        }
+        for one in reversed(rounds)
+        if one.cycle_id in years
+    ]
+    held = {one.cycle_id for one in rounds}
+    planned = [year for year in years.values() if year.cycle.state == "open" and year.cycle.id not in held]
+    return render_template("front/votes.html", place=community, votes=votes, planned=planned)
+
+
+@bp.get("/me")
+@allow("front.read")
+def show_me() -> str:
+    """Show the way to the user's tasks, notifications and account, or to signing in."""
+    return render_template("front/me.html")
+
+
+@bp.get("/help/residents")
+@allow("front.read")
+def show_resident_guide() -> str:
+    """Show the one-page guide for residents."""
+    return render_template("front/resident_guide.html")

@@ -1,0 +1,66 @@
+"""Queries for lists of proposal cards."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from sqlalchemy import Row, Select, select, tuple_
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.extensions import db
+from micro_projects.proposals.listing.models import ProposalNumber
+from micro_projects.proposals.photos import queries as photos
+from micro_projects.proposals.proposal.models import Proposal
+
+_SORT_KEYS: dict[str, Any] = {
+    "newest": -ProposalNumber.number,
+    "support": -Proposal.seconds,
+    "dearest": -Proposal.estimate,
+    "cheapest": Proposal.estimate,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class ProposalFilter:
+    """Which proposals to list, and in what order (by default, by number). Empty fields match everything."""
+
+    states: Sequence[str] = ()
+    kind: str = ""
+    words: str = ""
+    sort: str = ""
+
+
+def select_cards(cycle_id: int) -> Select[*tuple[Any, ...]]:
+    """Build the query for what the cards of a cycle's submitted proposals show."""
+    shown = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
+    return (
+        select(ProposalNumber.number, SubjectRow.code, *shown, photos.first(Proposal.id).label("photo"))
+        .select_from(ProposalNumber)
+        .join(Proposal, Proposal.id == ProposalNumber.proposal_id)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .where(ProposalNumber.cycle_id == cycle_id)
+    )
+
+
+def list_cards(
+    cycle_id: int, wanted: ProposalFilter, after: int, limit: int
+) -> Sequence[Row[*tuple[Any, ...]]]:
+    """Return a page of cards that follows the proposal numbered `after`."""
+    query, number = select_cards(cycle_id), ProposalNumber.number
+    if (key := _SORT_KEYS.get(wanted.sort)) is None:
+        query = query.where(number > after).order_by(number)
+    else:
+        if after:
+            last = query.with_only_columns(key, number).where(number == after).correlate(None)
+            query = query.where(tuple_(key, number) > last.scalar_subquery())
+        query = query.order_by(key, number)
+    if wanted.states:
+        query = query.where(Proposal.state.in_(wanted.states))
+    if wanted.kind:
+        query = query.where(Proposal.kind == wanted.kind)
+    if wanted.words:
+        in_title = Proposal.title.icontains(wanted.words, autoescape=True)
+        query = query.where(in_title | (SubjectRow.code == wanted.words.upper()))
+    return db.session.execute(query.limit(limit)).all()

@@ -1,0 +1,79 @@
+"""The list of a cycle's proposals: cards, filters, sorting and a map."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from flask import render_template, request, url_for
+from flask_babel import gettext as _
+
+from micro_projects.community.places.models import Place
+from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.pack import KINDS
+from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.text import clean_line
+from micro_projects.proposals.listing import card_queries
+from micro_projects.proposals.listing.queries import counts_and_stopped
+from micro_projects.proposals.points import queries as points
+from micro_projects.proposals.points.showing import Row, located
+from micro_projects.proposals.proposal.life import GROUPS, STEPS, TONES, state_names
+from micro_projects.web import paging
+from micro_projects.web.list_controls import build_list_url, list_options, read_choice
+
+SORTS = {
+    "": N_("按编号排列"),
+    "newest": N_("最新的在前"),
+    "support": N_("附议多的在前"),
+    "dearest": N_("金额从高到低"),
+    "cheapest": N_("金额从低到高"),
+}
+
+
+def render_proposals(community: Place, cycle: Cycle) -> str:
+    """Render the cycle's proposals that match the query string."""
+    group = read_choice("part", GROUPS)
+    wanted = card_queries.ProposalFilter(
+        states=GROUPS[group][1] if group else (),
+        kind=read_choice("kind", KINDS),
+        words=clean_line(request.args.get("q", "")[:80]),
+        sort=read_choice("sort", SORTS),
+    )
+    rows = card_queries.list_cards(cycle.id, wanted, paging.after_id(), paging.SIZE + 1)
+    page = paging.page(rows, lambda row: row.number)
+    counts, stopped = counts_and_stopped(cycle.id)
+    # Urgent orders are listed, but no resident proposed them.
+    ordered = sum(counts.get(state, 0) for state in GROUPS["urgent"][1])
+    ordered += sum(state == "withdrawn" for state in stopped.values())
+    markers = [Row(r.number, r.code, r.title, url_for("proposals.proposal", code=r.code)) for r in page.rows]
+    return render_template(
+        "proposals/listing.html",
+        place=community,
+        cycle=cycle,
+        other_cycles=[one for one in cycles.of_place(community.id) if one.pack_hash and one.id != cycle.id],
+        rows=page.rows,
+        wanted=wanted,
+        group=group,
+        map=located(markers, points.of([row.code for row in page.rows])),
+        parts=_list_tabs(group, counts),
+        kind_options=list_options({"": N_("各类"), **KINDS}),
+        sort_options=list_options(SORTS),
+        next_url=build_list_url(after=page.next_key) if page.next_key else "",
+        first_url=build_list_url() if paging.after() else "",
+        total=sum(counts.values()) - ordered,
+        stopped=dict.fromkeys(stopped, STEPS["proposal.stop"]),
+        states=state_names(cycle.pack.resolve_by),
+        tones=TONES,
+    )
+
+
+def _list_tabs(chosen: str, counts: Mapping[str, int]) -> list[tuple[str, str, bool]]:
+    """Return (label with count, URL, whether chosen) for each stage that has proposals."""
+    tabs = [(_("全部（%(n)s）", n=sum(counts.values())), build_list_url(part=""), not chosen)]
+    for group, (label, states) in GROUPS.items():
+        count = sum(counts.get(state, 0) for state in states)
+        if count or group == chosen:
+            tabs.append(
+                (_("%(part)s（%(n)s）", part=_(label), n=count), build_list_url(part=group), group == chosen)
+            )
+    return tabs

@@ -1,0 +1,29 @@
+"""Filters and sorting of lists, carried in the query string."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from urllib.parse import quote, urlencode
+
+from flask import request
+from flask_babel import gettext as _
+
+_KEPT = ("part", "kind", "year", "sort", "q")
+
+
+def read_choice(name: str, choices: Collection[str]) -> str:
+    """Return a query argument if it is one of `choices`, otherwise ""."""
+    value = request.args.get(name, "")
+    return value if value in choices else ""
+
+
+def list_options(labels: Mapping[str, str]) -> list[tuple[str, str]]:
+    """Return (value, translated label) pairs for a drop-down."""
+    return [(value, _(label)) for value, label in labels.items()]
+
+
+def build_list_url(**changes: str) -> str:
+    """Return the URL of this list's first page, with its filters kept except for `changes`."""
+    arguments = {name: request.args.get(name, "")[:80] for name in _KEPT} | changes
+    query = urlencode({name: value for name, value in arguments.items() if value})
+    return f"{quote(request.path)}?{query}".rstrip("?")
