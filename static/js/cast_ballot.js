@@ -9,6 +9,11 @@ form?.addEventListener("submit", async (event) => {
   event.preventDefault();
   if (form.dataset.casting) return;
   form.dataset.casting = "1";
+  try {
+    sessionStorage.removeItem("ballot"); // see keep_choices.js
+  } catch {
+    // storage is forbidden, so nothing was kept
+  }
   const body = new URLSearchParams(new FormData(form));
   try {
     const answer = await fetch(form.action, { method: "POST", body, credentials: "same-origin" });

@@ -5,8 +5,10 @@ const KEPT_OPEN = ".action, .done, .errors, .receipt, .note-box";
 // The way back: to where one came from, when that was one of our pages.
 const back = document.querySelector("[data-back]");
 if (back && history.length > 1 && document.referrer.startsWith(`${location.origin}/`)) {
-  back.hidden = false;
-  back.addEventListener("click", () => history.back());
+  back.addEventListener("click", (event) => {
+    event.preventDefault();
+    history.back();
+  });
 }
 
 const headingOf = (part) => [...part.children].find((child) => ["H2", "H3"].includes(child.tagName));
@@ -25,11 +27,11 @@ function fold(section) {
   rest.open = Boolean(rest.querySelector("[role=alert], :target")) || `#${rest.id}` === location.hash;
 }
 
+// The first part and anything that people wrote are what the page is about: they stay open.
 const parts = [...content.children].filter(
   (part) => part.tagName === "SECTION" && !part.matches(KEPT_OPEN) && headingOf(part),
 );
-const alone = content.firstElementChild === parts[0];
-parts.slice(alone ? 1 : 0).forEach(fold);
+parts.filter((part, n) => n > 0 && !part.querySelector(".prose")).forEach(fold);
 window.addEventListener("beforeprint", () => {
   for (const folded of content.querySelectorAll(".easy-more")) folded.open = true;
 });
@@ -47,23 +49,36 @@ function page(list) {
     made.type = "button";
     made.className = "button";
     made.textContent = word;
-    made.addEventListener("click", () => show(at + by));
+    made.addEventListener("click", () => {
+      show(at + by);
+      where.scrollIntoView();
+      if (made.disabled) items[at].querySelector("input").focus({ preventScroll: true });
+    });
     return made;
   };
   const before = step(content.dataset.before, -1);
   const next = step(content.dataset.next, 1);
+  // Until the last project, the button that ends the ballot says that it skips the rest.
+  const finish = list.closest("form").querySelector(".button.act");
+  const finishLabel = finish.textContent;
   let at = 0;
   function show(n) {
     at = Math.min(Math.max(n, 0), items.length - 1);
     items.forEach((item, i) => item.toggleAttribute("data-now", i === at));
     before.disabled = at === 0;
     next.disabled = at === items.length - 1;
+    next.classList.toggle("act", !next.disabled);
+    finish.classList.toggle("act", next.disabled);
+    finish.classList.toggle("plain", !next.disabled);
+    finish.textContent = next.disabled ? finishLabel : content.dataset.skip.replace("{n}", items.length - at - 1);
     where.textContent = content.dataset.of.replace("{n}", at + 1).replace("{all}", items.length);
   }
-  pager.append(before, where, next);
+  pager.append(before, next);
   show(0); // first: where it fails, the whole list stays
   list.classList.add("easy-one");
+  list.before(where);
   list.after(pager);
 }
 
-document.querySelectorAll("[data-choosing] > ul.choices").forEach(page);
+const choices = document.querySelector("[data-choosing] > ul.choices");
+if (choices) page(choices);

@@ -1,9 +1,13 @@
-// The voting page: what is chosen so far, and buttons beside the numbers. It only tells; the server decides, and nothing
-// is kept: what is chosen stands in the form's fields and nowhere else.
+// The voting page: what is chosen so far, and buttons beside the numbers. It only tells; the server decides.
 // <fieldset data-choosing="approval|budgeted|ranked|points" data-limit="3" data-budget="(fen)">; ticks are
 // <input type=checkbox data-cost="(fen)">, numbers stand in [data-entry] of their <li>.
 const yuan = new Intl.NumberFormat("zh-CN", { minimumFractionDigits: 2, maximumFractionDigits: 2 });
-const money = (fen) => `${fen < 0 ? "-" : ""}¥${yuan.format(Math.abs(fen) / 100)}`;
+// As the `spoken` filter: shortened, never rounded.
+function money(fen) {
+  const [sign, digits] = [fen < 0 ? "-" : "", yuan.format(Math.abs(fen) / 100).replace(/\.00$/, "")];
+  if (document.documentElement.lang === "en") return `${sign}¥${digits}`;
+  return fen >= 1e6 && fen % 1e4 === 0 ? `${fen / 1e6}万元` : `${sign}${digits}元`;
+}
 const fill = (text, facts) => text.replace(/\{(\w+)\}/g, (_, name) => facts[name]);
 const plain = (typed) => (/\p{No}/u.test(typed) ? "" : typed.normalize("NFKC")); // 10² is no number
 const number = (input) => Number.parseInt(plain(input.value), 10) || 0;
@@ -23,6 +27,7 @@ function say(group, count, { over = false, words = null, facts = {} } = {}) {
 
 function ticks(group) {
   const chosen = [...group.querySelectorAll("input[type=checkbox]:checked")];
+  for (const item of group.querySelectorAll("li.choice")) item.classList.toggle("is-chosen", item.querySelector("input").checked);
   const cost = chosen.reduce((sum, input) => sum + Number(input.dataset.cost ?? 0), 0);
   const budget = Number(group.dataset.budget ?? 0);
   const panel = group.querySelector("[data-chosen]");

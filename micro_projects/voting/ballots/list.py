@@ -25,6 +25,8 @@ COSTS = (5_000_00, 10_000_00, 50_000_00, 100_000_00, 200_000_00)
 """The cost limits (fen) that the filter can offer."""
 ONE_OF = N_("只能办一个：它和%(titles)s互斥，最多入选一个")
 _EXCERPT = 220
+FULL_TEXTS = 40_000
+"""The most characters of proposal text on a ballot, about 0.6 s on a slow phone. Beyond it, excerpts are shown."""
 _APART = r"(?!(?<=\d)\d|(?<=[一二三四五六七八九十])[一二三四五六七八九十])"  # zh only
 """Regex that matches anywhere except between two digits (Arabic or Chinese)."""
 
@@ -198,6 +200,16 @@ def side_by_side(shown: Sequence[BallotLine], texts: Mapping[str, Told]) -> list
         Row(_("互斥"), [against.get(line.code, "") for line in shown]),
     ]
     return [row for row in rows if any(row.values)]
+
+
+def shorten_texts(texts: Mapping[str, Told]) -> Mapping[str, Told]:
+    """Return the ballot's texts in full, or excerpts of all if together they would make the page slow."""
+    if sum(len(text.problem) + len(text.wish) for text in texts.values()) <= FULL_TEXTS:
+        return texts
+    return {
+        code: text._replace(problem=_excerpt(text.problem), wish=_excerpt(text.wish))
+        for code, text in texts.items()
+    }
 
 
 def _excerpt(text: str) -> str:

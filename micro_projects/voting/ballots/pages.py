@@ -2,12 +2,12 @@
 
 A channel's views describe their URLs and the voter in a `Way`, read a `BallotForm`, and respond with `choosing`
 (GET), `step` (POST to `Way.choose`), or `cast` / `not_cast` (POST to `Way.cast`). `cast` redirects to `was_cast`
-(GET of the same URL). Choices travel only in POST bodies: never in a URL, page title, log line or store.
+(GET of the same URL). Choices travel only in POST bodies: never in a URL, page title, log line or
+server-side store.
 """
 
 from __future__ import annotations
 
-import random
 import secrets
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -19,7 +19,7 @@ from flask import Response, redirect, render_template
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting.ballots import kept
+from micro_projects.voting.ballots import continuity, kept
 from micro_projects.voting.ballots import list as ballot_list
 from micro_projects.voting.ballots import map as ballot_map
 from micro_projects.voting.ballots import queries as ballot_queries
@@ -51,6 +51,7 @@ class Way:
     `voter`: text naming the voter when no account identifies them.
     `frame`: the base template.
     `channel`: `web`, or empty when a voting code has already shown that the round allows the channel.
+    `voter_key`: identifies the voter, so that their browser keeps order and choices; empty on a booth tablet.
     """
 
     choose: str
@@ -63,10 +64,11 @@ class Way:
     voter: str = ""
     frame: str = "_frame/page.html"
     channel: str = ""
+    voter_key: str = ""
 
 
 def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None = None) -> Response:
-    """Render the ballot with the choices so far, projects in this page's random order, and any `refused` error."""
+    """Render the ballot with the choices so far, projects in this voter's random order, and any `refused` error."""
     in_time = round_.state == "open" and round_.opens_at <= now() < round_.closes_at
     barred = rules.barred(round_.channels, way.channel, way.mine.channel) if in_time else None
     if seems_closed(round_, now()):
@@ -74,7 +76,8 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
     open_ = in_time and not barred
     lines = ballot_queries.lines(round_.id) if open_ and way.mine.voter else []
     asked = form.page.data
-    order = ballot_list.order(asked.order, lines, random.SystemRandom())
+    key = continuity.derive_key(round_.code, way.voter_key)
+    order = ballot_list.order(asked.order, lines, continuity.make_shuffler(key))
     sought = ballot_list.Sought()
     if asked.do == "filter":
         sought = ballot_list.sought(asked.words, asked.grid, asked.kind, asked.cost)
@@ -90,6 +93,8 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
         items=listed.items,
         kept=listed.kept,
         map=map_,
+        texts=ballot_list.shorten_texts(ballot_queries.load_texts(round_.id)) if lines else {},
+        ballot_key=key,
         sought=sought,
         offered=ballot_list.offered(round_.place_id, lines),
         order=ballot_list.order_said(order),

@@ -34,7 +34,7 @@ class BallotLine(NamedTuple):
 
 
 class Told(NamedTuple):
-    """The parts of a proposal's text shown in the comparison."""
+    """The parts of a proposal's text shown on the ballot and in the comparison."""
 
     code: str
     problem: str
@@ -84,6 +84,18 @@ def told(round_id: int, codes: Sequence[str]) -> dict[str, Told]:
     versions = {row[0]: row[1] for row in db.session.execute(query)}
     texts = zip(versions, redact_versions([*versions.values()]), strict=True)
     return {code: Told(code, text.problem, text.wish, text.beneficiaries) for code, text in texts}
+
+
+def load_texts(round_id: int) -> dict[str, Told]:
+    """Return `told` for all of a round's projects, loading whole versions only if there are redactions."""
+    version = ProposalVersion
+    query = select(
+        RoundProject.code, version.problem, version.wish, version.beneficiaries, version.any_withheld
+    )
+    rows = db.session.execute(query.join(version, _SAME_TEXT).where(RoundProject.round_id == round_id)).all()
+    if any(row.any_withheld for row in rows):
+        return told(round_id, [row.code for row in rows])
+    return {row.code: Told(row.code, row.problem, row.wish, row.beneficiaries) for row in rows}
 
 
 def terms_of(round_: Round, shown: Sequence[BallotLine]) -> Terms:

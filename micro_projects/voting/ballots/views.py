@@ -29,7 +29,9 @@ from micro_projects.web.secret_flash import by_browser
 def _way(round_: Round) -> Way:
     """Return the ballot pages' URLs for a signed-in voter, with their voting status and breadcrumbs."""
     mine = queries.mine_of(round_.id, get_actor().id)
-    return replace(_addresses(round_), mine=mine, crumbs=pages.breadcrumbs(round_))
+    return replace(
+        _addresses(round_), mine=mine, crumbs=pages.breadcrumbs(round_), voter_key=f"person {get_actor().id}"
+    )
 
 
 def _addresses(round_: Round) -> Way:

@@ -98,10 +98,10 @@ def _shown() -> Shown:
     letter = db.session.get_one(VotingCode, proof.id)
     round_ = queries.by_id(letter.round_id)
     whose = _whose(round_, code_queries.public_name_of(letter.entry_id))
-    return Shown(proof, round_, _way(queries.mine(round_.id, letter.entry_id), whose))
+    return Shown(proof, round_, _way(queries.mine(round_.id, letter.entry_id), whose, f"letter {letter.id}"))
 
 
-def _way(mine: Mine, voter: str = "") -> Way:
+def _way(mine: Mine, voter: str = "", voter_key: str = "") -> Way:
     """Return the navigation URLs for voting with a letter's code."""
     return Way(
         choose=url_for("voting.code_step"),
@@ -109,6 +109,7 @@ def _way(mine: Mine, voter: str = "") -> Way:
         leave=url_for("voting.code_start"),
         mine=mine,
         voter=voter,
+        voter_key=voter_key,
     )
 
 
