@@ -46,6 +46,7 @@ PACKAGES = {
     "counter": "counter",
     "bulk": "bulk",
     "founding": "founding",
+    "reports": "reports",
     "front": "front",
 }
 """Maps each package's short name, used in endpoints and disclosures, to its import path; lowest layer first."""

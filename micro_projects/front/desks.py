@@ -44,6 +44,7 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
         "late": sum(line["late"] for line in lines),
         "today": sum(line["today"] for line in lines),
         "roles": sorted({_(ROLES[h.role]) for h in who.holdings if h.role in ROLES}),
+        "oversees": bool(who.roles & {"officer", "district", "finance", "auditor"}),
         "is_firm": "contractor" in who.roles,
         "belongs": bool(who.rolls or who.bound_by),
         "coming": _coming(who, now) if not lines else [],

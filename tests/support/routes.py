@@ -38,6 +38,8 @@ _CODES = {
     "counter.sheet": "SELECT code FROM subject WHERE kind = 'proposal' AND code NOT LIKE 'draft-%' {last}",
     "projects": "SELECT code FROM subject WHERE kind = 'project' {last}",
     "proposals": "SELECT code FROM subject WHERE kind = 'proposal' AND code NOT LIKE 'draft-%' {last}",
+    "reports": "SELECT code FROM subject WHERE kind = 'project' {last}",
+    "reports.draft_audit_report": "SELECT code FROM subject WHERE kind = 'audit' {last}",
     "voting": "SELECT code FROM subject WHERE kind = 'round' {last}",
     "notices": "SELECT code FROM notice {last}",
     "notices.objection": "SELECT code FROM objection {last}",

@@ -76,6 +76,12 @@ def open_to_all(*which: ColumnElement[bool]) -> Sequence[File]:
     return db.session.scalars(query.order_by(File.id.desc())).all()
 
 
+def list_unrestricted(condition: ColumnElement[bool]) -> Sequence[File]:
+    """Return the matching files, public or not, that are neither redacted nor limited to one reader, oldest first."""
+    query = select(File).where(condition, File.sealed_alt.is_(None), _only_for().is_(None))
+    return sorted(db.session.scalars(query), key=lambda row: row.id)
+
+
 def _may_open(by: Actor, row: File) -> bool:
     """Return whether `by` may open a non-public file: by role, else by the `check_file_owner` hook, else as its
     uploader.

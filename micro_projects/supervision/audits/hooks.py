@@ -39,10 +39,10 @@ def covers(by: Actor, path: str, now: datetime) -> bool:
 
 
 def begins_at(who: Actor) -> str:
-    """Return the red-flag dashboard's URL as the start page of a user who is only an auditor; otherwise an empty
+    """Return the compliance report's URL as the start page of a user who is only an auditor; otherwise an empty
     string.
     """
-    return url_for("audits.desk") if who.roles == {"auditor"} else ""
+    return url_for("reports.open_compliance") if who.roles == {"auditor"} else ""
 
 
 BINDINGS = (

@@ -10,7 +10,7 @@ import json
 import re
 import struct
 import unicodedata
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import cache, lru_cache
 from pathlib import Path
@@ -47,12 +47,13 @@ _OFF_THE_LINE = re.compile(r"(?:([¹²³\u2070-\u207f]+)|(?<=\d)[\u2080-\u208e]+
 """Matches superscripts and numeric subscripts, so that 10⁵ does not become 105."""
 
 
-def typeset(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
+def typeset(template: str, data: Mapping[str, Any], *, dated: datetime, images: Sequence[str] = ()) -> bytes:
     """Render ``templates/print/<template>.typ`` with JSON-compatible `data` and return the PDF.
 
-    `dated` is the document's timestamp; the same data and date always give the same bytes.
+    `dated` is the document's timestamp; the same data and date always give the same bytes. `images` are our own
+    SVG documents, which reach the template unaltered.
     """
-    return _compiled(template, data, dated, pdf_standards=STANDARDS, timestamp=int(dated.timestamp()))
+    return _compiled(template, data, dated, images, pdf_standards=STANDARDS, timestamp=int(dated.timestamp()))
 
 
 def picture(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
@@ -60,13 +61,15 @@ def picture(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes
     return _compiled(template, data, dated, format="png", ppi=PPI)
 
 
-def _compiled(template: str, data: Mapping[str, Any], dated: datetime, **how: Any) -> bytes:
+def _compiled(
+    template: str, data: Mapping[str, Any], dated: datetime, images: Sequence[str] = (), **how: Any
+) -> bytes:
     """Compile a print template with sanitised `data`; `how` gives the Typst output options."""
     local = dated.astimezone(ZONE)
     stamp = [local.year, local.month, local.day, local.hour, local.minute, local.second]
     clean = _clean(dict(data))
     told = {**clean, "dated": stamp, "missing": [_named(char) for char in unprintable(data)]}
-    given = {"data": json.dumps(told, ensure_ascii=False)}
+    given = {"data": json.dumps(told, ensure_ascii=False), "images": json.dumps(images)}
     return compiler.run(
         {"input": str(TEMPLATES / f"{template}.typ"), "root": str(TEMPLATES), "sys_inputs": given, **how}
     )

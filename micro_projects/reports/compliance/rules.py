@@ -1,0 +1,127 @@
+"""Pure checks of a project's three discussions and three disclosures."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import NamedTuple
+
+from micro_projects.kernel.refusal import N_
+
+STEPS = (N_("提议"), N_("提议公开"), N_("商议"), N_("商议公开"), N_("决议"), N_("决议公开"))
+CHECKS = {
+    "done": (N_("已举行或已公布"), N_("没有记录")),
+    "on_time": (N_("按时"), N_("未按时")),
+    "long_enough": (N_("公示期足够"), N_("公示期不足")),
+    "posted": (N_("已按时张贴"), N_("未张贴或张贴过晚")),
+    "answered": (N_("异议均已答复"), N_("有异议未答复")),
+    "verified": (N_("日志核验通过"), N_("日志核验未通过")),
+}
+"""Each check's label when it passes and when it fails."""
+IMPORTED = N_("导入项目，未在本系统办理")
+URGENT = N_("应急项目，不适用")
+AWAITS_RATIFICATION = N_("应急项目，待议事会追认")
+
+
+class Check(NamedTuple):
+    """The result of a check, with the URL of its evidence. `passed` is None while it is too early to say."""
+
+    passed: bool | None
+    url: str
+
+
+@dataclass(frozen=True, slots=True)
+class Cell:
+    """One step of one project: its checks, or a `note` saying why none apply."""
+
+    checks: Mapping[str, Check]
+    url: str
+    at: datetime | None = None
+    note: str = ""
+
+    @property
+    def failures(self) -> list[tuple[str, str]]:
+        """The label and evidence URL of each failed check."""
+        return [(CHECKS[name][1], check.url) for name, check in self.checks.items() if check.passed is False]
+
+    @property
+    def is_pending(self) -> bool:
+        """Whether some check cannot be decided yet."""
+        return any(check.passed is None for check in self.checks.values())
+
+
+class Discussion(NamedTuple):
+    """A screening, council session or voting round."""
+
+    url: str
+    at: datetime
+    overdue: bool = False
+    """Whether a missed deadline was published for it."""
+    verified: Check | None = None
+    """None if it has no log entry of its own."""
+
+
+class Disclosure(NamedTuple):
+    """A public notice, as far as it concerns one project."""
+
+    url: str
+    published_at: datetime
+    ends_at: datetime | None
+    required_end: datetime
+    board_due_at: datetime
+    on_board_at: datetime | None
+    verified: Check
+    released_at: datetime | None = None
+    unanswered: str = ""
+    """The URL of an objection that still awaits its answer."""
+
+
+def check_discussion(discussion: Discussion | None, project_url: str) -> Cell:
+    """Check that a discussion took place, on time, and that its log entry verifies."""
+    if discussion is None:
+        return Cell({"done": Check(False, project_url)}, project_url)
+    checks = {"done": Check(True, discussion.url), "on_time": Check(not discussion.overdue, discussion.url)}
+    if discussion.verified is not None:
+        checks["verified"] = discussion.verified
+    return Cell(checks, discussion.url, discussion.at)
+
+
+def check_disclosure(
+    notices: Sequence[Disclosure], next_step_at: datetime | None, project_url: str, now: datetime
+) -> Cell:
+    """Check a step's notices, given oldest first. It is on time if one took effect before the next step."""
+    if not notices:
+        return Cell({"done": Check(False, project_url)}, project_url)
+    # A notice replaced before it took effect need not have run its course.
+    binding = [notice for notice in notices if notice.released_at] or [notices[-1]]
+    first = binding[0]
+    on_time = None if next_step_at is None else bool(first.released_at and first.released_at <= next_step_at)
+    checks = {
+        "done": Check(True, first.url),
+        "on_time": Check(on_time, first.url),
+        "long_enough": find_worst([Check(_ran_long_enough(notice), notice.url) for notice in binding]),
+        "posted": find_worst([Check(_was_posted(notice, now), notice.url) for notice in binding]),
+        "answered": find_worst([Check(not one.unanswered, one.unanswered or one.url) for one in notices]),
+        "verified": find_worst([notice.verified for notice in notices]),
+    }
+    return Cell(checks, first.url, first.published_at)
+
+
+def find_worst(checks: Sequence[Check]) -> Check:
+    """Return the first failed check, else the first undecided one, else the first."""
+    return min(checks, key=lambda check: (False, None, True).index(check.passed))
+
+
+def _ran_long_enough(notice: Disclosure) -> bool:
+    """Return whether a notice neither ended nor took effect before its required period was over."""
+    if notice.ends_at is None:
+        return False
+    return min(notice.ends_at, notice.released_at or notice.ends_at) >= notice.required_end
+
+
+def _was_posted(notice: Disclosure, now: datetime) -> bool | None:
+    """Return whether a notice reached the board in time, or None if there is still time."""
+    if notice.on_board_at is None:
+        return None if now <= notice.board_due_at else False
+    return notice.on_board_at <= notice.board_due_at

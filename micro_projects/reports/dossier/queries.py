@@ -1,0 +1,161 @@
+"""Collect a project's dossier. Its text comes from the public log, so redactions apply by construction."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, Select, and_, or_, select
+
+from micro_projects.community.files import queries as files
+from micro_projects.community.files.models import File
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.deliberation.council.sessions.models import AgendaItem
+from micro_projects.disclosure.log.models import ContentPart, LogEntry, Notice, NoticeSubject, PostingReport
+from micro_projects.disclosure.objections.models import Objection
+from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.proposals.conditions.models import WrittenPromise
+from micro_projects.proposals.proposal.models import Decision, ProposalVersion
+from micro_projects.reports.dossier import rules
+from micro_projects.voting.rounds.models import RoundProject
+
+
+class Photo(NamedTuple):
+    """A public photo, and the code of the notice whose posting it shows, if any."""
+
+    file: File
+    notice: str = ""
+
+
+@dataclass(slots=True)
+class Section:
+    """The records of one chapter."""
+
+    title: str
+    status: str = "complete"
+    entries: list[LogEntry] = field(default_factory=list)
+    photos: list[Photo] = field(default_factory=list)
+
+
+def load_sections(project: Project) -> dict[str, Section]:
+    """Return the project's records by chapter, each with its status."""
+    sections = {key: Section(chapter.title) for key, chapter in rules.CHAPTERS.items()}
+    notices = db.session.scalars(select(Notice).where(Notice.id.in_(_select_notices(project)))).all()
+    for entry in _list_entries(project, notices):
+        if not entry.kind.startswith(rules.ROUTINE):
+            sections[rules.choose_chapter(entry.kind)].entries.append(entry)
+    photographed = _add_photos(project, notices, sections)
+    imported = select(ImportedProject.stage).where(ImportedProject.project_id == project.id)
+    stage = "" if project.proposal_id else db.session.scalar(imported) or ""
+    urgent = any(notice.kind == "E8" for notice in notices)
+    present = {
+        "proposal": project.proposal_id is not None,
+        "progress": bool(sections["progress"].photos),
+        "other": bool(sections["other"].entries),
+    }
+    for key, section in sections.items():
+        if not present.get(key, any(e.kind.startswith(rules.CHAPTERS[key].main) for e in section.entries)):
+            section.status = rules.explain_absence(key, project.state, urgent=urgent, imported_at_state=stage)
+        elif key in ("D1", "D2", "D3") and key not in photographed:
+            section.status = "no_photo"
+    return sections
+
+
+def _list_subject_ids(project: Project) -> list[int]:
+    """Return the ids of the project and, unless it was imported, its proposal."""
+    return [key for key in (project.id, project.proposal_id) if key]
+
+
+def _select_notices(project: Project) -> Select[int]:
+    """Return a subquery for the ids of the notices that list the project or its proposal."""
+    return select(NoticeSubject.notice_id).where(NoticeSubject.subject_id.in_(_list_subject_ids(project)))
+
+
+def _select_sessions(project: Project) -> Select[int]:
+    """Return a subquery for the ids of the sessions that dealt with the project, its proposal or its vote."""
+    ids = _list_subject_ids(project)
+    cycle_rounds = select(SubjectRow.id).where(
+        SubjectRow.cycle_id == project.cycle_id, SubjectRow.kind == "round"
+    )
+    rounds = select(RoundProject.round_id).where(
+        RoundProject.round_id.in_(cycle_rounds), RoundProject.proposal_id.in_(ids)
+    )
+    return select(AgendaItem.session_id).where(
+        AgendaItem.subject_id.in_(ids) | AgendaItem.subject_id.in_(rounds)
+    )
+
+
+def _list_entries(project: Project, notices: Sequence[Notice]) -> Sequence[LogEntry]:
+    """Return the log entries about the project and its proposal, with their notices, objections and minutes."""
+    ids, kind, subject = _list_subject_ids(project), LogEntry.subject_kind, LogEntry.subject_id
+    objections = select(Objection.code).where(
+        Objection.notice_id.in_([notice.id for notice in notices]),
+        Objection.subject_id.is_(None) | Objection.subject_id.in_(ids),
+    )
+    about = or_(
+        and_(kind.in_(("project", "proposal")), subject.in_(ids)),
+        and_(kind == "session", subject.in_(_select_sessions(project)), LogEntry.kind == "session.minutes"),
+        and_(kind == "cycle", subject == project.cycle_id, LogEntry.subject_code.in_(objections)),
+        *(and_(LogEntry.log_id == notice.log_id, LogEntry.index == notice.log_index) for notice in notices),
+    )
+    entries = db.session.scalars(select(LogEntry).where(about))
+    return sorted(entries, key=lambda entry: (entry.log_id, entry.index))
+
+
+def _add_photos(project: Project, notices: Sequence[Notice], sections: dict[str, Section]) -> set[str]:
+    """Add the public photos to their sections, and return the kinds of notice whose posting was photographed."""
+    by_id = {notice.id: notice for notice in notices}
+    query = select(PostingReport.file_id, PostingReport.notice_id).where(PostingReport.notice_id.in_(by_id))
+    postings = [(file_id, by_id[key]) for file_id, key in db.session.execute(query) if file_id]
+    for file in reversed(files.open_to_all(_match_files(project))):
+        if not file.is_photo:
+            continue
+        posted = [notice for file_id, notice in postings if file_id == file.id]
+        for notice in posted:
+            sections[rules.choose_chapter(f"notice.{notice.kind}")].photos.append(Photo(file, notice.code))
+        if not posted:
+            key = {project.id: "progress", project.proposal_id: "proposal"}.get(file.subject_id, "other")
+            sections[key].photos.append(Photo(file))
+    return {notice.kind for _file_id, notice in postings}
+
+
+def _match_files(project: Project) -> ColumnElement[bool]:
+    """Return the condition for the files of the project, its proposal, its sessions and its notices."""
+    ids = _list_subject_ids(project)
+    return or_(
+        File.subject_id.in_(ids),
+        File.subject_id.in_(_select_sessions(project)),
+        File.id.in_(
+            select(PostingReport.file_id).where(PostingReport.notice_id.in_(_select_notices(project)))
+        ),
+        File.id.in_(select(Decision.file_id).where(Decision.proposal_id.in_(ids))),
+        File.id.in_(select(WrittenPromise.file_id).where(WrittenPromise.proposal_id.in_(ids))),
+    )
+
+
+def list_attachments(project: Project) -> Sequence[File]:
+    """Return the dossier's files, public or not, except redacted and hidden ones."""
+    return files.list_unrestricted(_match_files(project))
+
+
+def load_parts(entries: Sequence[LogEntry]) -> dict[tuple[int, int], dict[str, ContentPart]]:
+    """Return the text and facts of log entries by (log id, index) and part name."""
+    query = select(ContentPart).where(
+        ContentPart.log_id.in_({entry.log_id for entry in entries}),
+        ContentPart.index.in_({entry.index for entry in entries}),
+        (ContentPart.media == "text/plain") | (ContentPart.name == "facts"),
+    )
+    parts: dict[tuple[int, int], dict[str, ContentPart]] = defaultdict(dict)
+    for part in db.session.scalars(query):
+        parts[part.log_id, part.index][part.name] = part
+    return parts
+
+
+def find_final_text(project: Project) -> ProposalVersion | None:
+    """Return the last version of the project's proposal, if it has one."""
+    query = select(ProposalVersion).where(ProposalVersion.proposal_id.in_(_list_subject_ids(project)))
+    return db.session.scalars(query.order_by(ProposalVersion.number.desc()).limit(1)).first()

@@ -1,0 +1,85 @@
+"""The chapters of a dossier, which log entries belong in each, and when a chapter counts as missing."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from micro_projects.kernel.refusal import N_
+
+PROGRESS = (
+    *("approved", "funded", "procuring", "contracted", "executing", "suspended", "acceptance", "rectifying"),
+    *("accepted", "settling", "settled", "evaluating", "closed", "closed_with_reservations"),
+)
+"""Project states in the order in which records accumulate."""
+
+
+class Chapter(NamedTuple):
+    """A chapter of the dossier. `main` and `also` are prefixes of log entry kinds."""
+
+    title: str
+    due_from: str
+    """The project state from which it must be complete; empty if it is optional."""
+    main: tuple[str, ...] = ()
+    """The entries of which one makes it complete."""
+    also: tuple[str, ...] = ()
+
+
+CHAPTERS = {
+    "proposal": Chapter(N_("提案"), "approved", also=("proposal.opinion", "proposal.condition", "risk.")),
+    "minutes": Chapter(N_("会议纪要"), "approved", ("session.minutes",)),
+    "D1": Chapter(N_("提议公开"), "approved", ("notice.D1",)),
+    "D2": Chapter(N_("商议公开"), "approved", ("notice.D2",)),
+    "D3": Chapter(N_("决议公开"), "approved", ("notice.D3",)),
+    "approval": Chapter(N_("立项"), "approved", ("proposal.approved", "notice.E8"), ("money.commit",)),
+    "procurement": Chapter(
+        N_("采购"),
+        "contracted",
+        ("notice.E1", "project.purchase"),
+        ("project.invite", "project.opened", "project.award", "project.quotation"),
+    ),
+    "contract": Chapter(
+        N_("合同"), "contracted", ("money.contract",), ("notice.E2", "notice.E6", "project.variation")
+    ),
+    "progress": Chapter(
+        N_("实施过程和照片"),
+        "acceptance",
+        also=("project.start", "project.milestone", "project.suspend", "project.resume", "inspection"),
+    ),
+    "payments": Chapter(N_("付款"), "settled", ("money.pay",), ("money.reverse", "money.release_retention")),
+    "acceptance": Chapter(N_("验收"), "accepted", ("notice.E3",), ("project.acceptance", "project.rectif")),
+    "settlement": Chapter(N_("决算"), "settled", ("notice.E4",), ("project.account", "money.settle")),
+    "evaluation": Chapter(N_("评价"), "closed", ("notice.E5",), ("evaluation.", "library.")),
+    "other": Chapter(N_("监督、异议和其他记录"), ""),
+}
+BEFORE_APPROVAL = ("minutes", "D1", "D2", "D3")
+"""The chapters that an urgent project skips."""
+ROUTINE = ("lot.", "notice.released", "notice.letter_box", "notice.posted", "supervision.population")
+"""Entries that only the evidence bundle needs."""
+
+STATUSES = {
+    "complete": (N_("已归档"), "done"),
+    "missing": (N_("缺失"), "action"),
+    "no_photo": (N_("缺张贴照片"), "action"),
+    "not_due": (N_("尚未到此环节"), "waiting"),
+    "imported": (N_("导入项目，未在本系统办理"), "ended"),
+    "not_needed": (N_("不适用"), "ended"),
+}
+"""Each status's label and tone."""
+
+
+def choose_chapter(kind: str) -> str:
+    """Return the key of the chapter for a kind of log entry."""
+    return next((key for key, one in CHAPTERS.items() if kind.startswith(one.main + one.also)), "other")
+
+
+def explain_absence(key: str, state: str, *, urgent: bool = False, imported_at_state: str = "") -> str:
+    """Return the status of a chapter whose main record is absent from a project in `state`."""
+    due_from = CHAPTERS[key].due_from
+    if not due_from or (urgent and key in BEFORE_APPROVAL):
+        return "not_needed"
+    due = PROGRESS.index(due_from)
+    if imported_at_state and due <= PROGRESS.index(imported_at_state):
+        return "imported"
+    if state == "terminated":
+        return "not_needed" if due else "missing"
+    return "missing" if due <= PROGRESS.index(state) else "not_due"

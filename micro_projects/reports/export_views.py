@@ -1,0 +1,90 @@
+"""Downloads of the reports as Excel and Word files."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+
+from flask import Response, current_app, request
+
+from micro_projects.community.files.models import WORKBOOK
+from micro_projects.community.places import queries as places
+from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.refusal import require
+from micro_projects.reports import drafts, rules
+from micro_projects.reports.blueprint import bp
+from micro_projects.reports.compliance.export import build_sheets
+from micro_projects.reports.compliance.queries import list_compliance
+from micro_projects.reports.ledger import build_ledger
+from micro_projects.reports.scope import load_scope, load_years
+from micro_projects.reports.spreadsheet import write_workbook
+from micro_projects.supervision.audits import queries as audits
+from micro_projects.web.access import NOT_ALLOWED, allow, permit
+from micro_projects.web.concurrency_limit import acquire_slot
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.downloads import save_as
+from micro_projects.web.formatting import ZONE
+
+WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
+
+
+@bp.get("/reports/<place>/<int:year>/ledger.xlsx")
+@allow("reports.read")
+def export_ledger(place: str, year: int) -> Response:
+    """Send the project ledger as of now, or as at the end of ``month``."""
+    scope, at = load_scope(place, year), now()
+    if month := request.args.get("month", "").strip():
+        at = min(at, midnight(rules.parse_month_end(month, year), ZONE, 1) - datetime.resolution)
+    name = f"{place}-{year}-ledger-{at.astimezone(ZONE):%Y%m%d}.xlsx"
+    return _send_export(name, lambda: write_workbook(build_ledger(scope, at)))
+
+
+@bp.get("/reports/<place>/<int:year>/disclosures.xlsx")
+@allow("reports.read")
+def export_compliance(place: str, year: int) -> Response:
+    """Send the whole compliance report."""
+    scope, base_url = load_scope(place, year), current_app.extensions["settings"].base_url
+    return _send_export(
+        f"{place}-{year}-disclosures.xlsx",
+        lambda: write_workbook(build_sheets(scope, list_compliance(scope, now()), base_url, now())),
+    )
+
+
+@bp.get("/reports/<place>/<int:year>/annual.docx")
+@allow("reports.read")
+def draft_annual_report(place: str, year: int) -> Response:
+    """Send a draft of the annual report."""
+    scope = load_scope(place, year)
+    return _send_export(f"{place}-{year}-annual.docx", lambda: drafts.write_annual_report(scope, now()))
+
+
+@bp.get("/reports/<place>/<int:year>/audit.docx")
+@allow("audit.read")
+def draft_year_audit_report(place: str, year: int) -> Response:
+    """Send the area's auditor a draft report on the whole year."""
+    scope = load_scope(place, year)
+    permit(get_actor(), "audit.read", scope.place.id, scope.place.path)
+    return _send_export(f"{place}-{year}-audit.docx", lambda: drafts.write_year_audit_report(scope, now()))
+
+
+@bp.get("/audits/<code>/report.docx")
+@allow("audit.read")
+def draft_audit_report(code: str) -> Response:
+    """Send a draft of an audit's report to those who may read its working papers."""
+    audit = audits.audit(code)
+    require(audits.audits(get_actor(), audit), NOT_ALLOWED)
+    place = audits.place_of(audit)
+    if place.level == "grid" and place.parent_id:  # budgets belong to the grid's community
+        place = places.by_id(place.parent_id)
+    years = [year for year in sorted(load_years(place)) if audit.since_on.year <= year <= audit.until_on.year]
+    scopes = [load_scope(place.code, year) for year in years]
+    return _send_export(f"{code}.docx", lambda: drafts.write_audit_report(audit, scopes, now()))
+
+
+def _send_export(name: str, write: Callable[[], bytes]) -> Response:
+    """Build a file in one of the slots for slow work and send it as a download."""
+    with acquire_slot():
+        response = Response(write(), mimetype=WORKBOOK if name.endswith(".xlsx") else WORD)
+    save_as(response, name)
+    response.cache_control.no_store = True
+    return response

@@ -1,0 +1,209 @@
+"""Queries for the reports. Each costs the same number of statements for a district as for a community."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from datetime import date, datetime
+from typing import Any, NamedTuple
+
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
+from sqlalchemy.orm import aliased, undefer
+
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.places import queries as places
+from micro_projects.cycles.models import Cycle
+from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.statement.adding_up import Moved, OfProject, add_up
+from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.project.evaluation_models import Evaluation
+from micro_projects.execution.project.models import Project, Wait
+from micro_projects.extensions import db
+from micro_projects.neighbourhood.indicators.models import TurnoutCell
+from micro_projects.proposals.proposal.models import ProposalVersion
+from micro_projects.reports.rules import STAGE_OF_STATE, ProjectRow
+from micro_projects.reports.scope import Scope
+from micro_projects.supervision.audits.models import AuditFinding
+from micro_projects.supervision.oversight.findings.models import Finding
+from micro_projects.voting.rounds.models import Round
+from micro_projects.web.formatting import ZONE
+
+
+def get_local_date(at: datetime | None) -> date | None:
+    """Return the local date of a time, if there is one."""
+    return at.astimezone(ZONE).date() if at else None
+
+
+def list_projects(scope: Scope, at: datetime) -> list[ProjectRow]:
+    """Return the year's projects as they stood at the time `at`, imported ones included, by code."""
+    rows = [_build_row(row) for row in db.session.execute(_select_projects(scope, at))]
+    return sorted([*rows, *list_imported(scope, at)], key=lambda row: row.code)
+
+
+def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
+    """Build the query for projects with their contract, acceptance and first evaluation at the time `at`."""
+    next_transition = (
+        select(JournalEntry.facts)
+        .where(JournalEntry.subject_id == Project.id, JournalEntry.subject_kind == "project")
+        .where(JournalEntry.at > at, JournalEntry.facts.contains('"from":"'))
+        .order_by(JournalEntry.id)
+        .limit(1)
+    )
+    accepted = select(func.max(Acceptance.confirmed_at)).where(
+        Acceptance.project_id == Project.id, Acceptance.confirmed_at <= at
+    )
+    proposed = select(ProposalVersion.made_at).where(
+        ProposalVersion.proposal_id == Project.proposal_id, ProposalVersion.number == 1
+    )
+    in_force = and_(Contract.at <= at, or_(Contract.ended_at.is_(None), Contract.ended_at > at))
+    evaluated = and_(Evaluation.number == 1, Evaluation.closed_at <= at, Evaluation.satisfaction.is_not(None))
+    return (
+        select(Project.id, Project.title, Project.kind, Project.state, Project.approved, Project.born_at)
+        .add_columns(Project.simplified, SubjectRow.code, SubjectRow.place_id, Cycle.batch)
+        .add_columns(Contractor.name, Contract.amount, Evaluation.answers, Evaluation.satisfaction)
+        .add_columns(ImportedProject.imported_at, ImportedProject.approved_on)
+        .add_columns(
+            case((Project.state_since > at, next_transition.scalar_subquery())).label("next_transition"),
+            accepted.label("accepted_at"),
+            proposed.label("proposed_at"),
+        )
+        .join_from(Project, SubjectRow, SubjectRow.id == Project.id)
+        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
+        .outerjoin(Contract, and_(Contract.project_id == Project.id, in_force))
+        .outerjoin(Contractor, Contractor.id == Contract.contractor_id)
+        .outerjoin(Evaluation, and_(Evaluation.project_id == Project.id, evaluated))
+        .outerjoin(ImportedProject, ImportedProject.project_id == Project.id)
+        .where(Project.id.in_(scope.select_subjects("project")), Project.born_at <= at)
+    )
+
+
+def _build_row(row: Any) -> ProjectRow:
+    """Convert a result of `_select_projects`."""
+    state = json.loads(row.next_transition)["from"] if row.next_transition else row.state
+    # An upheld objection can undo an acceptance.
+    accepted = state in ("accepted", "settling") or STAGE_OF_STATE[state] == "finished"
+    return ProjectRow(
+        id=row.id,
+        code=row.code,
+        title=row.title,
+        place_id=row.place_id,
+        kind=row.kind,
+        state=state,
+        approved=row.approved,
+        approved_on=row.approved_on if row.imported_at else get_local_date(row.born_at),
+        completed_on=get_local_date(row.accepted_at) if accepted else None,
+        contractor=row.name or "",
+        contracted=row.amount,
+        batch=0 if row.imported_at else row.batch,
+        simplified=row.simplified,
+        proposed_on=get_local_date(row.proposed_at),
+        ratings=row.answers or 0,
+        rating_sum=row.satisfaction or 0,
+    )
+
+
+def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:
+    """Return the year's imported projects that were outside this system's accounts at the time `at`."""
+    query = select(ImportedProject).where(
+        ImportedProject.place_id.in_(places.ids_below(scope.place.path)),
+        ImportedProject.year == scope.year,
+        ImportedProject.imported_at <= at,
+        ImportedProject.withdrawn_at.is_(None),
+        or_(ImportedProject.project_id.is_(None), ImportedProject.confirmed_at > at),
+    )
+    return [
+        ProjectRow(
+            id=None,
+            code=row.code,
+            title=row.title,
+            place_id=row.place_id,
+            kind=row.kind,
+            state=row.stage,
+            approved=row.budget,
+            approved_on=row.approved_on,
+            completed_on=row.finished_on,
+            contractor=row.contractor,
+            contracted=row.contracted,
+            reported_paid=row.paid,
+        )
+        for row in db.session.scalars(query)
+    ]
+
+
+def load_project_accounts(scope: Scope, at: datetime) -> dict[str, OfProject]:
+    """Return each project's money at the time `at`, by code, added up as in the public statement."""
+    debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
+    keys = (SubjectRow.code, Posting.act, credit.kind, debit.kind)
+    query = (
+        select(*keys, func.sum(Posting.amount))
+        .join_from(Posting, SubjectRow, SubjectRow.id == Posting.subject_id)
+        .join(debit, debit.id == Posting.debit_id)
+        .join(credit, credit.id == Posting.credit_id)
+        .where(Posting.subject_id.in_(scope.select_subjects("project")), Posting.at <= at)
+        .group_by(*keys)
+    )
+    statement = add_up(
+        Moved(f"project:{code}", act, source, target, amount.fen)
+        for code, act, source, target, amount in db.session.execute(query)
+    )
+    return {account.code: account for account in statement.projects}
+
+
+class LateTask(NamedTuple):
+    """An overdue task of a project. `what`, `detail` and `holder` are those of its `Wait`."""
+
+    code: str
+    title: str
+    place_id: int
+    what: str
+    detail: str
+    holder: str
+    due_at: datetime
+
+
+def list_late_tasks(condition: ColumnElement[bool], now: datetime) -> list[LateTask]:
+    """Return the overdue tasks that meet a condition on `Wait` or the project's `SubjectRow`, oldest first."""
+    query = (
+        select(SubjectRow.code, Project.title, SubjectRow.place_id)
+        .add_columns(Wait.what, Wait.title, Wait.holder, Wait.due_at)
+        .join_from(Wait, Project, Project.id == Wait.project_id)
+        .join(SubjectRow, SubjectRow.id == Project.id)
+        .where(Wait.met_at.is_(None), Wait.due_at <= now, Wait.holder != "residents", condition)
+        .order_by(Wait.due_at, Wait.id)
+    )
+    return [LateTask(*row) for row in db.session.execute(query)]
+
+
+def load_turnout(scope: Scope) -> dict[int, tuple[int, int]]:
+    """Return (voters, roll size) by community id, summed over the year's valid rounds with a published turnout."""
+    query = (
+        select(SubjectRow.place_id, func.sum(TurnoutCell.voted), func.sum(TurnoutCell.on_roll))
+        .join_from(TurnoutCell, Round, Round.id == TurnoutCell.round_id)
+        .join(SubjectRow, SubjectRow.id == Round.id)
+        .where(Round.id.in_(scope.select_subjects("round")), Round.state != "void")
+        .where(TurnoutCell.part == "all", TurnoutCell.voted.is_not(None))
+        .group_by(SubjectRow.place_id)
+    )
+    return {place_id: (int(voters or 0), int(roll)) for place_id, voters, roll in db.session.execute(query)}
+
+
+def list_findings(condition: ColumnElement[bool]) -> Sequence[Finding]:
+    """Return the findings that meet a condition, with their redacted text, except withdrawn ones."""
+    query = select(Finding).options(undefer(Finding.told)).where(condition).order_by(Finding.id)
+    return [finding for finding in db.session.scalars(query) if not finding.dropped]
+
+
+def list_year_findings(scope: Scope) -> Sequence[Finding]:
+    """Return the findings about the year's cycles, proposals, rounds and projects."""
+    subjects = select(SubjectRow.id).where(SubjectRow.cycle_id.in_(scope.select_cycles()))
+    return list_findings(Finding.about_id.in_(subjects))
+
+
+def list_audit_findings(audit_id: int) -> Sequence[Finding]:
+    """Return the findings raised during an audit."""
+    return list_findings(
+        Finding.id.in_(select(AuditFinding.finding_id).where(AuditFinding.audit_id == audit_id))
+    )

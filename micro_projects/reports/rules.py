@@ -1,0 +1,148 @@
+"""The rows of the reports, and pure functions that summarise them."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+from statistics import median_high
+from typing import TypeVar
+
+from micro_projects.execution.funds.statement.totals import Totals
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_, Refusal, require_found
+
+NO_REPORT = Refusal(
+    "no_report", N_("没有这份报表。"), N_("报表按社区、街道或区和年度编制，请从菜单里的“报表”进入。"), 404
+)
+BAD_MONTH = Refusal("bad_month", N_("无法识别截止月份。"), N_("请按“2026-06”的格式填写。"), 422)
+YEARS = range(1990, 2200)
+
+STAGES = {
+    "preparing": N_("筹备采购"),
+    "delivering": N_("正在实施"),
+    "accepting": N_("验收决算"),
+    "finished": N_("已完成"),
+    "terminated": N_("已终止"),
+}
+STAGE_OF_STATE = {
+    **dict.fromkeys(("approved", "funded", "procuring"), "preparing"),
+    **dict.fromkeys(("contracted", "executing", "suspended"), "delivering"),
+    **dict.fromkeys(("acceptance", "rectifying", "accepted", "settling"), "accepting"),
+    **dict.fromkeys(("settled", "evaluating", "closed", "closed_with_reservations", "finished"), "finished"),
+    "terminated": "terminated",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class ProjectRow:
+    """A project as it stood at the report's cut-off."""
+
+    id: int | None
+    """None for an imported project that is not in this system's accounts."""
+    code: str
+    title: str
+    place_id: int
+    kind: str
+    state: str
+    approved: Money
+    approved_on: date | None
+    completed_on: date | None
+    contractor: str
+    contracted: Money | None
+    batch: int = 0
+    """0 for an imported project."""
+    simplified: bool = False
+    proposed_on: date | None = None
+    ratings: int = 0
+    rating_sum: int = 0
+    reported_paid: Money | None = None
+    """What an imported ledger said was paid."""
+
+    @property
+    def stage(self) -> str:
+        """The key in `STAGES` that covers the project's state."""
+        return STAGE_OF_STATE[self.state]
+
+    @property
+    def days(self) -> int | None:
+        """Calendar days from proposal to acceptance, if both are known."""
+        return (self.completed_on - self.proposed_on).days if self.completed_on and self.proposed_on else None
+
+
+@dataclass(frozen=True, slots=True)
+class Summary:
+    """The headline figures of one or more communities. A figure without data is None."""
+
+    budget: Money
+    committed: Money
+    """Allocated to projects and not yet paid."""
+    retention: Money
+    paid: Money
+    projects: int
+    finished: int
+    late: int
+    days: int | None
+    turnout: float | None
+    satisfaction: float | None
+
+    @property
+    def rate(self) -> float | None:
+        """The share of the budget that has been paid."""
+        return divide(self.paid.fen, self.budget.fen)
+
+
+def summarise(
+    totals: Sequence[Totals], projects: Sequence[ProjectRow], late: set[str], votes: Sequence[tuple[int, int]]
+) -> Summary:
+    """Combine communities' accounts, projects, late project codes and (voters, roll size) pairs."""
+    days = [project.days for project in projects if project.days is not None]
+    return Summary(
+        budget=Money.sum(total.total for total in totals),
+        committed=Money.sum(total.committed for total in totals),
+        retention=Money.sum(total.retention for total in totals),
+        paid=Money.sum(total.paid for total in totals),
+        projects=len(projects),
+        finished=sum(project.stage == "finished" for project in projects),
+        late=sum(project.code in late for project in projects),
+        days=median_high(days) if days else None,
+        turnout=divide(sum(voters for voters, _ in votes), sum(roll for _, roll in votes)),
+        satisfaction=divide(sum(p.rating_sum for p in projects), sum(p.ratings for p in projects)),
+    )
+
+
+def divide(part: int, whole: int) -> float | None:
+    """Return the ratio, or None if `whole` is zero."""
+    return part / whole if whole else None
+
+
+Row = TypeVar("Row")
+Key = TypeVar("Key")
+
+
+def group_rows(rows: Iterable[Row], key: Callable[[Row], Key]) -> defaultdict[Key, list[Row]]:
+    """Group rows by `key`, keeping their order."""
+    groups: defaultdict[Key, list[Row]] = defaultdict(list)
+    for row in rows:
+        groups[key(row)].append(row)
+    return groups
+
+
+def parse_month_end(text: str, year: int) -> date:
+    """Return the last day of the month ``2026-06``, or of month ``6`` in `year`. Raises `Refused` otherwise."""
+    found = require_found(re.fullmatch(r"(?:((?:19|20|21)[0-9]{2})-)?(0?[1-9]|1[0-2])", text), BAD_MONTH)
+    following = date(int(found[1] or year), int(found[2]), 1) + timedelta(days=31)
+    return following.replace(day=1) - timedelta(days=1)
+
+
+def list_months(year: int, today: date) -> list[str]:
+    """Return the finished months since January of `year`, newest first. Payments continue into later years."""
+    months = range(year * 12, min(today.year * 12 + today.month - 1, (year + 5) * 12))
+    return [f"{month // 12}-{month % 12 + 1:02}" for month in reversed(months)]
+
+
+def clean_text(text: str) -> str:
+    """Remove the characters that XML, and therefore Excel and Word, cannot hold."""
+    return re.sub("[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]", "", text)

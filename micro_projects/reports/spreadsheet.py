@@ -1,0 +1,107 @@
+"""Write tables as an Excel workbook that is ready to print."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date
+from decimal import Decimal
+from io import BytesIO
+from typing import Any, NamedTuple
+
+from micro_projects.kernel.money import Money
+from micro_projects.reports.rules import clean_text
+
+HEADING_ROW = 3
+
+
+class Link(NamedTuple):
+    """A cell's text with the URL that it opens."""
+
+    text: str
+    url: str
+
+
+class Row(NamedTuple):
+    """A table row. Highlighted rows are totals or exceptions."""
+
+    values: Sequence[str | int | float | date | Money | Link | None]
+    highlighted: bool = False
+
+
+class Sheet(NamedTuple):
+    """A worksheet: a title, a note and a table whose `columns` are (heading, width)."""
+
+    name: str
+    title: str
+    note: str
+    columns: Sequence[tuple[str, int]]
+    rows: Sequence[Row]
+
+
+def write_workbook(sheets: Sequence[Sheet]) -> bytes:
+    """Return an XLSX file with one landscape A4 worksheet per table."""
+    from openpyxl import Workbook  # large, and rarely needed
+
+    book = Workbook()
+    book.remove(book.worksheets[0])
+    _add_styles(book)
+    for sheet in sheets:
+        page = book.create_sheet(sheet.name)
+        for number, (text, style) in enumerate(
+            ((sheet.title, "report title"), (sheet.note, "report note")), 1
+        ):
+            _fill_cell(page.cell(number, 1), text, style)
+            page.merge_cells(start_row=number, end_row=number, start_column=1, end_column=len(sheet.columns))
+            page.row_dimensions[number].height = 30
+        headings = Row([heading for heading, _width in sheet.columns], highlighted=True)
+        for number, row in enumerate((headings, *sheet.rows), HEADING_ROW):
+            for column, value in enumerate(row.values, 1):
+                _fill_cell(page.cell(number, column), value, "highlighted" if row.highlighted else "plain")
+        _set_up_page(page, [width for _heading, width in sheet.columns])
+    output = BytesIO()
+    book.save(output)
+    return output.getvalue()
+
+
+def _add_styles(book: Any) -> None:
+    """Register the named cell styles."""
+    from openpyxl.styles import Alignment, Border, Font, NamedStyle, PatternFill, Side
+
+    line = Side(style="thin", color="999999")
+    border, wrapped = Border(line, line, line, line), Alignment(vertical="center", wrap_text=True)
+    shade = PatternFill("solid", fgColor="EDF2F6")
+    for style in (
+        NamedStyle("report title", Font(size=16, bold=True), alignment=Alignment("center", "center")),
+        NamedStyle("report note", Font(size=10), alignment=wrapped),
+        NamedStyle("plain", Font(size=10), border=border, alignment=wrapped),
+        NamedStyle("highlighted", Font(size=10, bold=True), shade, border, wrapped),
+    ):
+        book.add_named_style(style)
+
+
+def _fill_cell(cell: Any, value: object, style: str) -> None:
+    """Store a value with its Excel type."""
+    cell.style = style
+    if isinstance(value, Link):
+        cell.hyperlink, value = value.url, value.text
+    if isinstance(value, str):
+        cell.value = clean_text(value)
+        cell.data_type = "s"  # openpyxl takes a leading "=" for a formula
+        if value.startswith(("=", "+", "-", "@")):
+            cell.quotePrefix = True  # and so would Excel, once the cell is edited
+    elif isinstance(value, Money):
+        cell.value, cell.number_format = Decimal(value.fen).scaleb(-2), "#,##0.00"
+    else:
+        cell.value = value
+
+
+def _set_up_page(page: Any, widths: Sequence[int]) -> None:
+    """Fit the table to the page width, and repeat its headings on screen and on paper."""
+    for column, width in enumerate(widths, 1):
+        page.column_dimensions[page.cell(HEADING_ROW, column).column_letter].width = width
+    page.freeze_panes = page.cell(HEADING_ROW + 1, 1).coordinate
+    page.print_title_rows = f"1:{HEADING_ROW}"
+    page.page_setup.orientation, page.page_setup.paperSize = "landscape", page.PAPERSIZE_A4
+    page.sheet_properties.pageSetUpPr.fitToPage, page.page_setup.fitToHeight = True, 0
+    page.page_margins.left = page.page_margins.right = 0.3
+    page.oddFooter.center.text = "&P / &N"

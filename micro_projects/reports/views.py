@@ -1,0 +1,124 @@
+"""The overview and compliance pages."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from flask import redirect, render_template, request, url_for
+
+from micro_projects.community.places import queries as places
+from micro_projects.cycles.pack import KINDS
+from micro_projects.kernel.refusal import require_found
+from micro_projects.reports import overview, rules
+from micro_projects.reports.blueprint import bp
+from micro_projects.reports.compliance import rules as compliance
+from micro_projects.reports.compliance.queries import list_compliance
+from micro_projects.reports.scope import Scope, load_scope, load_years
+from micro_projects.web import paging
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor_or_none, now
+from micro_projects.web.formatting import ZONE
+
+PAGE_SIZE = 50
+
+
+@bp.get("/reports")
+@allow("reports.read")
+def open_overview() -> Any:
+    """Redirect to the overview of the user's area in its latest year."""
+    return _redirect_to_own_area("reports.show_overview", needs_projects=False)
+
+
+@bp.get("/reports/disclosures")
+@allow("reports.read")
+def open_compliance() -> Any:
+    """Redirect to the compliance report of the user's area in its latest year with projects."""
+    return _redirect_to_own_area("reports.show_compliance", needs_projects=True)
+
+
+def _redirect_to_own_area(endpoint: str, *, needs_projects: bool) -> Any:
+    """Choose the widest area that the user oversees, else the one in ``place``, else the district."""
+    actor = get_actor_or_none()
+    if paths := actor.paths("auditor", "district", "officer", "finance") if actor else ():
+        place = places.at(min(paths, key=lambda path: path.count("/")))
+    elif code := request.args.get("place"):
+        place = places.place(code)
+    else:
+        place = require_found(places.district(), rules.NO_REPORT)
+    years = load_years(place)
+    year = max(years, key=lambda y: (needs_projects and years[y], y), default=now().astimezone(ZONE).year)
+    return redirect(url_for(endpoint, place=place.code, year=year))
+
+
+@bp.get("/reports/<place>/<int:year>")
+@allow("reports.read")
+def show_overview(place: str, year: int) -> str:
+    """Show a year's money, progress and participation, with its communities and projects."""
+    scope = load_scope(place, year)
+    report = overview.load_overview(scope, now())
+    chosen = {name: request.args[name] for name in overview.BREAKDOWNS if request.args.get(name)}
+    projects = [p for p in report.projects if all(str(getattr(p, key)) == chosen[key] for key in chosen)]
+    sort, communities = request.args.get("sort", ""), report.communities
+    if (figure := sort.removeprefix("-")) in overview.FIGURES:
+        communities = report.sort_communities(figure, descending=sort.startswith("-"))
+    return _render_report(
+        "reports/overview.html",
+        scope,
+        report=report,
+        overview=overview,
+        communities=communities,
+        sort=sort,
+        chosen=chosen,
+        projects=_paginate(projects, "projects", scope, chosen),
+        late=_paginate(report.late, "late", scope, {}),
+        stages=rules.STAGES,
+        kinds=KINDS,
+    )
+
+
+@bp.get("/reports/<place>/<int:year>/disclosures")
+@allow("reports.read")
+def show_compliance(place: str, year: int) -> str:
+    """Show each project's three discussions and three disclosures, exceptions first."""
+    scope = load_scope(place, year)
+    rows = list_compliance(scope, now())
+    return _render_report(
+        "reports/compliance.html",
+        scope,
+        projects=_paginate(rows, "projects", scope, {}),
+        failed=sum(bool(row.exceptions) for row in rows),
+        steps=compliance.STEPS,
+        checks=compliance.CHECKS,
+    )
+
+
+def _render_report(template: str, scope: Scope, **context: Any) -> str:
+    """Render a report with its choice of years, areas and downloads."""
+    at, actor = now(), get_actor_or_none()
+    return render_template(
+        template,
+        scope=scope,
+        years=sorted({scope.year, *load_years(scope.place)}, reverse=True),
+        months=rules.list_months(scope.year, at.astimezone(ZONE).date()),
+        is_auditor=actor is not None and actor.holds({"auditor"}, scope.place.path),
+        now=at,
+        **context,
+    )
+
+
+def _paginate(rows: Sequence[Any], name: str, scope: Scope, filters: dict[str, Any]) -> dict[str, Any]:
+    """Return one page of a table with its neighbours' URLs. `name` is its anchor and its offset parameter."""
+    start = paging.after_id(name)
+
+    def build_url(offset: int) -> str:
+        """Return the URL of the page that starts at `offset`."""
+        args: dict[str, Any] = {"place": scope.place.code, "year": scope.year, name: offset or None}
+        return url_for(request.endpoint or "", **args, **filters, _anchor=name)
+
+    return {
+        "rows": rows[start : start + PAGE_SIZE],
+        "total": len(rows),
+        "next": build_url(start + PAGE_SIZE) if start + PAGE_SIZE < len(rows) else "",
+        "previous": build_url(max(0, start - PAGE_SIZE)) if start else "",
+    }
