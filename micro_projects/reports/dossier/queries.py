@@ -94,12 +94,13 @@ def _list_entries(project: Project, notices: Sequence[Notice]) -> Sequence[LogEn
     ids, kind, subject = _list_subject_ids(project), LogEntry.subject_kind, LogEntry.subject_id
     objections = select(Objection.code).where(
         Objection.notice_id.in_([notice.id for notice in notices]),
-        Objection.subject_id.is_(None) | Objection.subject_id.in_(ids),
+        Objection.subject_id.is_(None),  # objections to the procedure are filed under the cycle
+        LogEntry.sentence_facts.contains(Objection.code),
     )
     about = or_(
         and_(kind.in_(("project", "proposal")), subject.in_(ids)),
         and_(kind == "session", subject.in_(_select_sessions(project)), LogEntry.kind == "session.minutes"),
-        and_(kind == "cycle", subject == project.cycle_id, LogEntry.subject_code.in_(objections)),
+        and_(kind == "cycle", subject == project.cycle_id, objections.exists()),
         *(and_(LogEntry.log_id == notice.log_id, LogEntry.index == notice.log_index) for notice in notices),
     )
     entries = db.session.scalars(select(LogEntry).where(about))
