@@ -54,6 +54,13 @@ MORE = {
     "front.own_data_file": 24,
     "evidence.of_project": 24,
     "open_data.district": 24,
+    "reports.show_compliance": 16,  # six steps, and the log's proofs
+    "reports.export_compliance": 16,
+    "reports.draft_annual_report": 24,
+    "reports.draft_year_audit_report": 24,
+    "reports.draft_audit_report": 48,  # about twenty for each audited year
+    "reports.export_dossier": 16,
+    "reports.export_archive": 16,
 }
 """The desk asks every package what waits for somebody, the agenda what waits for the council; a bundle, the district's
 archive and one's own data hold everything."""

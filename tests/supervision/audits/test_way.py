@@ -1,4 +1,4 @@
-"""An auditor's way from signing in to the first doubtful payment: three pages, and one more to a finding."""
+"""An auditor's way from signing in to the first doubtful payment: four pages, and one more to a finding."""
 
 from __future__ import annotations
 
@@ -40,10 +40,11 @@ def pressed(client: Client, page: str, words: str) -> str:
     return client.get(found[1].replace("&amp;", "&")).text
 
 
-def test_three_pages_to_a_doubtful_payment_and_one_to_its_finding(bank: Bank, client: Client) -> None:
+def test_four_pages_to_a_doubtful_payment_and_one_to_its_finding(bank: Bank, client: Client) -> None:
     assert "登录" in client.get("/sign-in").text
     answer = client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
-    desk = client.get(answer.headers["Location"]).text
+    start = client.get(answer.headers["Location"], follow_redirects=True).text
+    desk = pressed(client, start, '/audit(?=")')
     payment = pressed(client, desk, f"/projects/{bank.code}/payments/1")
     assert "¥4,000.00" in payment
     for page in (desk, payment):

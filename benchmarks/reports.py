@@ -1,0 +1,79 @@
+"""Reports on a district of 100 communities and 2,000 projects. Targets: 100 times the home page's CPU; 500 MiB.
+
+Each community's four past years become four batches of one year, so that a single report covers every project.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import statistics
+import subprocess
+import sys
+import time
+from datetime import datetime
+from pathlib import Path
+
+from filled import COMMUNITY, DATABASE, Size, fill, in_bulk
+from pages import application
+
+from machine import progress, show, table
+from support import ballot, rundir
+from support.databases import Databases
+from support.statements import counted
+
+SIZE = Size(100, people=400, proposals=12, ballots=10)
+PAGES = ("", "/disclosures")
+EXPORTS = ("/ledger.xlsx", "/disclosures.xlsx", "/annual.docx")
+
+
+def measure_reports(home: Path, at: datetime) -> list[list[object]]:
+    """Return each report's queries, CPU time and this process's peak memory so far."""
+    client = application(f"sqlite:///{home / DATABASE}", home, at).test_client()
+
+    def fetch(url: str) -> tuple[int, float]:
+        start = time.process_time()
+        with counted() as statements:
+            assert client.get(url).status_code == 200, url
+        return len(statements), time.process_time() - start
+
+    rows, baseline = [], 0.0
+    reports = [f"/reports/QH/2025{suffix}" for suffix in (*PAGES, *EXPORTS)]
+    for url in ("/", f"/c/{COMMUNITY}", *reports, f"/projects/{COMMUNITY}-2025-001/dossier.pdf"):
+        few = min(fetch(url.replace("/QH/", f"/{COMMUNITY}/"))[0] for _ in range(2))
+        runs = [fetch(url) for _ in range(1 if "." in url else 7)]
+        cpu = statistics.median(seconds for _, seconds in runs)
+        baseline = baseline or cpu
+        peak = int(re.findall(r"VmHWM:\s+(\d+)", Path("/proc/self/status").read_text())[0]) // 1024
+        rows.append([f"`{url}`", f"{few} / {runs[-1][0]}", round(cpu * 1000), round(cpu / baseline), peak])
+    return rows
+
+
+def fill_district(folder: Path, home: Path) -> int:
+    """Fill the district and return its number of projects."""
+    home.mkdir()
+    fill(Databases(folder), folder, home, SIZE)
+    with in_bulk(home) as connection:
+        connection.execute("UPDATE cycle SET batch = 2026 - year, year = 2025 WHERE year < 2026")
+        return connection.execute("SELECT count(*) FROM project").fetchone()[0]
+
+
+def main() -> None:
+    """Fill the district, then measure it in a new process, whose memory the filling has not touched."""
+    folder = rundir.make(on_disk=True)
+    try:
+        progress("a district of 100 communities")
+        projects = fill_district(folder, folder / "home")
+        command = [sys.executable, __file__, folder / "home", ballot.opened(folder).isoformat()]
+        rows = json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout)
+    finally:
+        rundir.remove(folder)
+    headings = ["URL", "queries: community / district", "CPU, ms", "× home page", "peak MiB"]
+    show(f"{projects:,} projects in one year.", table(headings, rows))
+
+
+if __name__ == "__main__":
+    if sys.argv[1:]:
+        print(json.dumps(measure_reports(Path(sys.argv[1]), datetime.fromisoformat(sys.argv[2]))))
+    else:
+        main()

@@ -1,0 +1,93 @@
+"""The pure parts of the reports."""
+
+from datetime import UTC, date, datetime
+from io import BytesIO
+
+import pytest
+from openpyxl import load_workbook
+
+from micro_projects.execution.project.machine import STATES
+from micro_projects.kernel.money import Money
+from micro_projects.reports import rules
+from micro_projects.reports.compliance.rules import (
+    Check,
+    Disclosure,
+    Discussion,
+    check_disclosure,
+    check_discussion,
+)
+from micro_projects.reports.dossier.rules import PROGRESS, explain_absence
+from micro_projects.reports.spreadsheet import Row, Sheet, write_workbook
+
+
+def march(day):
+    return datetime(2026, 3, day, tzinfo=UTC)
+
+
+NOTICE = Disclosure(
+    "/notice", march(2), march(9), march(9), march(4), march(3), Check(True, "/log"), march(10)
+)
+
+
+@pytest.mark.parametrize(
+    ("change", "failures"),
+    [
+        ({}, []),
+        ({"ends_at": march(8)}, [("公示期不足", "/notice")]),
+        ({"released_at": march(8)}, [("公示期不足", "/notice")]),
+        ({"released_at": march(13)}, [("未按时", "/notice")]),
+        ({"released_at": None}, [("未按时", "/notice")]),
+        ({"on_board_at": march(5)}, [("未张贴或张贴过晚", "/notice")]),
+        ({"on_board_at": None}, [("未张贴或张贴过晚", "/notice")]),
+        ({"unanswered": "/objection"}, [("有异议未答复", "/objection")]),
+        ({"verified": Check(False, "/log")}, [("日志核验未通过", "/log")]),
+    ],
+)
+def test_each_fault_of_a_notice_is_named_with_its_evidence(change, failures):
+    assert (
+        check_disclosure([NOTICE._replace(**change)], march(12), "/project", march(20)).failures == failures
+    )
+
+
+def test_a_replaced_notice_need_not_have_been_posted():
+    replaced = NOTICE._replace(released_at=None, on_board_at=None)
+    assert not check_disclosure([replaced, NOTICE], march(12), "/project", march(20)).failures
+
+
+def test_an_unsigned_entry_is_pending_rather_than_an_exception():
+    cell = check_discussion(Discussion("/session", march(2), verified=Check(None, "/log")), "/project")
+    assert cell.is_pending and not cell.failures
+
+
+def test_absent_and_overdue_steps_are_exceptions():
+    assert check_discussion(None, "/project").failures == [("没有记录", "/project")]
+    assert check_disclosure([], march(2), "/project", march(2)).failures == [("没有记录", "/project")]
+    assert check_discussion(Discussion("/round", march(2), overdue=True), "/").failures == [
+        ("未按时", "/round")
+    ]
+
+
+def test_every_project_state_is_known_to_the_reports():
+    assert set(STATES) == {*PROGRESS, "terminated"} <= set(rules.STAGE_OF_STATE)
+
+
+def test_a_chapter_is_missing_only_once_it_was_due_here():
+    assert explain_absence("settlement", "executing") == "not_due"
+    assert explain_absence("settlement", "closed") == "missing"
+    assert explain_absence("settlement", "terminated") == "not_needed"
+    assert explain_absence("D1", "closed", urgent=True) == "not_needed"
+    assert explain_absence("contract", "closed", imported_at_state="executing") == "imported"
+    assert explain_absence("acceptance", "closed", imported_at_state="executing") == "missing"
+
+
+def test_months():
+    assert rules.parse_month_end("2028-02", 2027) == date(2028, 2, 29)
+    assert rules.parse_month_end("12", 2027) == date(2027, 12, 31)
+    assert rules.list_months(2026, date(2026, 3, 31)) == ["2026-02", "2026-01"]
+
+
+def test_cells_keep_their_types_and_text_never_becomes_a_formula():
+    row = Row(["=1+1", "#N/A", "a\x0bb", Money(1_234_567), date(2026, 3, 2)])
+    sheet = load_workbook(BytesIO(write_workbook([Sheet("s", "=A1", "", [("h", 9)] * 5, [row])]))).active
+    assert [cell.data_type for cell in (sheet["A1"], *sheet[4])] == list("ssssnd")
+    assert [cell.value for cell in sheet[4]][:4] == ["=1+1", "#N/A", "ab", 12_345.67]
