@@ -12,7 +12,7 @@ from micro_projects.community.places.coordinates import convert_to_wgs84
 from micro_projects.demo.visitor import Page
 from support.founded import PASSWORD
 
-SHIFTED, TRUE = (113.91731639167033, 22.540796131694766), (113.912316, 22.543847)
+SHIFTED, TRUE = (113.9171764808363, 22.540796131694766), (113.912316, 22.543847)
 
 
 def build_map(**more):

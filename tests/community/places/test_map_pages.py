@@ -101,7 +101,7 @@ def test_a_community_without_a_map_says_who_makes_one(client: Client, founded: F
 
 def test_by_the_command_line(inside: Flask, founded: Founded) -> None:
     done = CliRunner().invoke(place_command, ["map", "FT-LH", str(MAP)], catch_exceptions=False)
-    assert done.output == "map of FT-LH, edition 2: 4 grids\n"
+    assert done.stdout == "map of FT-LH, edition 2: 4 grids\n"
     assert db.session.scalars(sa.select(PlaceMap.by_id)).all() == [None, None]
 
 
