@@ -6,14 +6,15 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
+from micro_projects.execution.imported.rules import RUNNING
 from micro_projects.extensions import Base
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 
 
 class ImportedProject(Base):
     """A project as an office's ledger described it. None of these values was verified here.
 
-    A running one gets a `Project` with the same code once a second person confirms its opening balances.
+    A running one gets a `Project` in an open cycle once a second person confirms its opening balances.
     """
 
     __tablename__ = "imported_project"
@@ -61,6 +62,21 @@ class ImportedProject(Base):
     confirmed_at: Mapped[datetime | None]
     withdrawn_at: Mapped[datetime | None]
     project_id: Mapped[int | None] = mapped_column(ForeignKey("project.id"), unique=True)
+
+    @property
+    def is_waiting(self) -> bool:
+        """Whether the project is running and its opening balances are not yet confirmed."""
+        return self.stage in RUNNING and self.project_id is None and self.withdrawn_at is None
+
+    @property
+    def vouched_by(self) -> int | None:
+        """The first of the two people behind the opening balances."""
+        return self.imported_by or self.prepared_by
+
+    @property
+    def unpaid(self) -> Money:
+        """What remained to be paid at the time of the import."""
+        return (self.contracted or self.budget) - (self.paid or ZERO)
 
 
 never_deleted("imported_project")

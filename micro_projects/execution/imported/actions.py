@@ -1,0 +1,80 @@
+"""Import a ledger's projects, and withdraw one that was imported by mistake."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import fields
+from datetime import datetime
+from typing import Any
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.places.models import Place
+from micro_projects.disclosure.facts.own_parts import mark_user_text
+from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.execution.imported import queries, rules
+from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.imported.planning import Plan
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, require
+from micro_projects.web.access import permit
+from micro_projects.web.i18n.messages import build_message
+
+IMPORTED = N_("%(place)s从原有台账导入%(count)d个项目。导入以前的步骤和金额没有在本系统公示或核实。")
+WITHDRAWN = N_("撤回导入的项目%(code)s。")
+
+
+def import_projects(by: Actor, plan: Plan, now: datetime) -> int:
+    """Store and disclose a plan's new projects and return their number. Make the plan in the same transaction."""
+    require(not plan.read.faults, rules.HAS_FAULTS)
+    grouped: defaultdict[Place, list[rules.Line]] = defaultdict(list)
+    for place, line in plan.new:
+        grouped[place].append(line)
+    for place, lines in grouped.items():
+        if by.person_id is not None:  # the server's operator holds no role
+            permit(by, "project.import", place.id, place.path)
+        _store_lines(by, place, lines, now)
+    return len(plan.new)
+
+
+def _store_lines(by: Actor, place: Place, lines: Sequence[rules.Line], now: datetime) -> None:
+    """Store one community's lines and disclose them in one log entry."""
+    rows = [
+        ImportedProject(
+            **{one.name: getattr(line, one.name) for one in fields(line)},
+            code=f"{place.code}-{line.year}-TZ{number:03d}",
+            key=line.compute_key(),
+            place_id=place.id,
+            path=place.path,
+            imported_by=by.person_id,
+            imported_at=now,
+        )
+        for number, line in enumerate(lines, queries.count_all(place.id) + 1)
+    ]
+    db.session.add_all(rows)
+    db.session.flush()
+    journal.write_audit_entry(by, "project.import", None, now, place=place.id, count=len(rows))
+    message = build_message(IMPORTED, place=place.name, count=len(rows))
+    facts = {"imported": [describe_line(row) for row in rows]}
+    disclose("project.imported", message, place_id=place.id, path=place.path, at=now, facts=facts)
+
+
+def describe_line(row: ImportedProject) -> dict[str, Any]:
+    """Return what the public log says about an imported project."""
+    amounts = {"budget": row.budget, "contracted": row.contracted, "paid": row.paid}
+    facts = {"code": row.code, "title": row.title, "ledger_stage": row.stage, "ledger_kind": row.kind}
+    return facts | {name: amount.fen for name, amount in amounts.items() if amount is not None}
+
+
+def withdraw_import(by: Actor, row: ImportedProject, reason: str, now: datetime) -> None:
+    """Take a project that has not been continued out of lists and reports, so that it can be imported again."""
+    permit(by, "project.import", row.place_id, row.path)
+    require(row.project_id is None and row.withdrawn_at is None, rules.NOT_WAITING)
+    row.withdrawn_at = now
+    journal.write_audit_entry(by, "project.withdraw_import", None, now, place=row.place_id, code=row.code)
+    message, facts = (
+        build_message(WITHDRAWN, code=row.code),
+        {"code": row.code, "reason": mark_user_text(reason)},
+    )
+    disclose("project.import_withdrawn", message, place_id=row.place_id, path=row.path, at=now, facts=facts)

@@ -1,0 +1,29 @@
+"""What importing projects publishes in the public log."""
+
+from micro_projects.cycles.pack import KINDS as PROJECT_KINDS
+from micro_projects.execution.imported.rules import STAGES
+from micro_projects.execution.project.machine import STATES
+from micro_projects.kernel.disclosure import DisclosureKind
+from micro_projects.kernel.refusal import N_
+
+KINDS = (
+    DisclosureKind(
+        "project.imported",
+        N_("导入项目台账"),
+        N_("导入原有台账时公开各项目的名称、进展和金额，并说明未经本系统核实。"),
+        "project.import",
+    ),
+    DisclosureKind(
+        "project.import_withdrawn",
+        N_("撤回导入"),
+        N_("撤回导入有误的项目时公开编号和理由。"),
+        "project.import",
+    ),
+    DisclosureKind(
+        "money.opening",
+        N_("导入项目的期初余额"),
+        N_("第二个人确认期初余额时公开原合同、此前已付的金额和分录。"),
+        "project.confirm_opening",
+    ),
+)
+CODES = {"ledger_stage": STAGES, "ledger_kind": PROJECT_KINDS, "money.became": STATES}

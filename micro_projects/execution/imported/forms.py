@@ -1,0 +1,63 @@
+"""Forms for importing a ledger and continuing or withdrawing its projects."""
+
+from __future__ import annotations
+
+from flask_babel import lazy_gettext as _l
+from flask_wtf.file import FileField
+from wtforms import DateField, HiddenField, IntegerField, RadioField, SelectField, StringField
+from wtforms.fields import SelectChoice
+from wtforms.validators import NumberRange, Optional
+
+from micro_projects.web.forms import (
+    FileOrRows,
+    Form,
+    at_most,
+    pasted_rows,
+    reject_personal_numbers,
+    require_choice,
+    required,
+)
+
+
+class UploadForm(Form):
+    """A ledger as a file, as pasted rows, or as the token of an earlier upload."""
+
+    file = FileField(
+        _l("表格文件"),
+        [FileOrRows(_l("请选择表格文件。"))],
+        description=_l("用现成的台账就可以，至少要有项目名称、预算金额和进展情况。"),
+        render_kw={"accept": ".xlsx,.xls,.ods,.csv,.txt"},
+    )
+    pasted = pasted_rows()
+    token = HiddenField()
+
+
+class OpeningForm(Form):
+    """The confirmation of a project's opening balances."""
+
+    source = RadioField(
+        _l("这个项目用哪笔钱"),
+        [require_choice()],
+        choices=[
+            SelectChoice("budget", _l("本年度资金：连同已付的部分一起扣减")),
+            SelectChoice("own", _l("以前另行安排的资金：不占本年度资金")),
+        ],
+    )
+
+
+class ContractOpeningForm(OpeningForm):
+    """The confirmation for a project that already has a contract."""
+
+    contractor = SelectField(_l("承接单位"), [required(_l("请选择一项。"))], choices=[])
+    signed_on = DateField(_l("合同签订日期"), [required()])
+    ends_on = DateField(
+        _l("预计完成日期"), [required()], description=_l("已经完工的，填预计交齐材料的日期。")
+    )
+    number = StringField(_l("合同编号"), [at_most(60), reject_personal_numbers])
+    retention = IntegerField(_l("以后每笔付款扣留的质保金（百分比）"), [Optional(), NumberRange(0, 99)])
+
+
+class WithdrawForm(Form):
+    """The public reason for withdrawing an imported project."""
+
+    reason = StringField(_l("撤回的理由（会公开）"), [required(), at_most(200), reject_personal_numbers])

@@ -1,0 +1,151 @@
+"""Confirm a running project's opening balances, after which it continues like any other."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.people.actions import require_own_hand
+from micro_projects.community.places import queries as places
+from micro_projects.cycles.models import Cycle
+from micro_projects.execution import hookspecs as project_hooks
+from micro_projects.execution.contracts.actions import add_milestones, describe_contract
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.contracts.template import Part
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.funds import actions as funds
+from micro_projects.execution.imported import queries, rules
+from micro_projects.execution.imported.actions import describe_line
+from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.procurement.tie_queries import require_untied
+from micro_projects.execution.project import waiting
+from micro_projects.execution.project.machine import MACHINE
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import ZERO
+from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import build_message
+
+OPENED = N_(
+    "导入的项目%(code)s“%(title)s”在本系统接续办理，期初余额经两人确认：此前已付%(paid)s，未付%(unpaid)s。"
+    "此前的步骤没有在本系统公示或核实。"
+)
+REMAINING_WORK, EVIDENCE = N_("完成合同约定的其余工作"), N_("照片，以及合同要求的交付材料")
+
+
+@dataclass(frozen=True, slots=True)
+class Terms:
+    """What a ledger does not say about a running contract. `retention` is in basis points."""
+
+    contractor: Contractor
+    number: str
+    signed_on: date
+    ends_on: date
+    retention: int = 0
+
+
+def vouch_for_balances(by: Actor, row: ImportedProject, now: datetime) -> None:
+    """Become the first person behind balances that were imported on the command line."""
+    permit(by, "project.import", row.place_id, row.path)
+    require(row.is_waiting and row.vouched_by is None, rules.NOT_WAITING)
+    row.prepared_by = by.id
+    journal.write_audit_entry(by, "project.vouch_for_balances", None, now, place=row.place_id, code=row.code)
+
+
+def confirm_balances(
+    by: Actor, row: ImportedProject, terms: Terms | None, now: datetime, *, from_budget: bool
+) -> Project:
+    """Create the project at its stage in an open cycle and post its opening balances.
+
+    They are charged to the year's budget if `from_budget`; otherwise the project brings its own money.
+    """
+    permit(by, "project.confirm_opening", row.place_id, row.path)
+    require(row.is_waiting, rules.NOT_WAITING)
+    require(row.vouched_by not in (None, by.id), rules.SAME_PERSON)
+    require_own_hand(by, now)
+    cycle = require_found(queries.find_open_cycle(row), rules.NO_OPEN_CYCLE)
+    project = _create_project(row, cycle, now)
+    row.confirmed_by, row.confirmed_at, row.project_id = by.id, now, project.id
+    db.session.flush()
+    facts: dict[str, Any] = {"imported": [describe_line(row)]}
+    if row.contracted:
+        facts |= _continue_contract(by, project, row, require_found(terms, rules.NO_TERMS), now)
+    else:
+        waiting.open_task(
+            project, "procure", "officer", now, due=places.due_after(now, cycle.pack.procure_days)
+        )
+    journal.apply_transition(project, MACHINE, rules.RUNNING[row.stage], by=by, at=now)
+    paid = row.paid or ZERO
+    moves = (
+        ("pool" if from_budget else "grant", "committed", row.contracted or row.budget),
+        ("committed", "contracted", row.contracted or ZERO),
+        ("contracted", "paid", paid),
+    )
+    message = build_message(OPENED, code=project.code, title=project.title, paid=paid, unpaid=row.unpaid)
+    funds.post(by, "opening", project.subject, moves, message, now, facts=facts | {"became": project.state})
+    project_hooks.project_funded.emit(project, by, now)
+    return project
+
+
+def _create_project(row: ImportedProject, cycle: Cycle, now: datetime) -> Project:
+    """Create a project without a proposal. Its code starts with the cycle's, as the verifier expects."""
+    code = f"{cycle.code}-{row.code.rpartition('-')[2]}"
+    subject = journal.new_subject("project", code, row.place_id, row.path, cycle.id)
+    approved = max(row.budget, row.contracted or ZERO)
+    project = Project(
+        id=subject.id,
+        subject=subject,
+        title=row.title,
+        kind=row.kind,
+        location=row.location,
+        approved=approved,
+        cap=max(approved, cycle.pack.cap(row.kind)),
+        simplified=cycle.pack.is_small(approved),
+        by_kind=cycle.pack.by_kind,
+        born_at=now,
+        state=MACHINE.start,
+        state_since=now,
+    )
+    db.session.add(project)
+    db.session.flush()
+    return project
+
+
+def _continue_contract(
+    by: Actor, project: Project, row: ImportedProject, terms: Terms, now: datetime
+) -> dict[str, Any]:
+    """Record the existing contract with one milestone for the unpaid rest, and return its public facts."""
+    require(terms.signed_on <= now.astimezone(ZONE).date() <= terms.ends_on, rules.WRONG_DATES)
+    require_untied(by.id, terms.contractor.id, now)
+    contract = Contract(
+        project_id=project.id,
+        contractor_id=terms.contractor.id,
+        number=terms.number or row.code,
+        amount=row.contracted,
+        advance=ZERO,
+        retention=terms.retention,
+        # The contractor never agreed to this cycle's penalty.
+        penalty=0,
+        penalty_most=0,
+        signed_on=terms.signed_on,
+        starts_on=terms.signed_on,
+        ends_on=terms.ends_on,
+        by_id=by.id,
+        at=now,
+    )
+    db.session.add(contract)
+    db.session.flush()
+    parts, due = (
+        [Part(REMAINING_WORK, EVIDENCE, 100, row.unpaid, terms.ends_on)],
+        waiting.end_of(terms.ends_on),
+    )
+    add_milestones(project, contract, parts, now)
+    if row.stage == "contracted":
+        waiting.open_task(project, "start", "worker", now, due=due)
+    waiting.open_task(project, "request_acceptance", "contractor", now, due=due)
+    return describe_contract(contract, terms.contractor, parts)

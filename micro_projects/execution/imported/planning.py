@@ -1,0 +1,105 @@
+"""Compare a parsed ledger with the database: which lines are new, and to which community they belong."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, fields, replace
+
+from micro_projects.community.places import naming
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
+from micro_projects.execution.imported import queries
+from micro_projects.execution.imported.reading import Entry, Ledger, list_notes
+from micro_projects.execution.imported.rules import RUNNING, UNDER_CONTRACT, Line, fold_name
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import N_
+from micro_projects.tables import Read
+from micro_projects.tables.rows import Fault
+
+NO_COMMUNITY = N_("没有写是哪个社区的项目，请选择。")
+UNKNOWN_COMMUNITY = N_("“%(typed)s”对不上您可以导入的社区。请选择它是哪个社区，或者不读这些行。")
+CHANGED = N_("第 %(rows)s 行以前导入过，内容不同，没有改动。要更正，请先在项目页面撤回，再导入。")
+RUN_HERE = N_("第 %(rows)s 行和本系统里同一年的项目同名，不再导入。")
+CONTRACT_ASSUMED = N_("第 %(rows)s 行已经在办，但没有合同金额，暂按预算金额登记；确认期初余额时请核对。")
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """What an import would add. One whose `read` has faults is never applied."""
+
+    new: Sequence[tuple[Place, Line]]
+    known: int
+    read: Read
+
+    def count_running(self) -> int:
+        """Return how many new projects will wait for their opening balances to be confirmed."""
+        return sum(line.stage in RUNNING for _, line in self.new)
+
+    def add_up(self, amount: str) -> Money:
+        """Return the total `budget`, `contracted` or `paid` of the new projects."""
+        return Money.sum(getattr(line, amount) or ZERO for _, line in self.new)
+
+
+def plan_import(ledger: Ledger, communities: Sequence[Place]) -> Plan:
+    """Return what importing the ledger into these communities would add."""
+    labels = places.choices(communities)
+    matched = _match_communities(ledger, communities, labels)
+    faults, options = list(ledger.read.faults), tuple(labels.values())
+    noted: defaultdict[str, list[int]] = defaultdict(list)
+    placed: list[tuple[Place, Entry]] = []
+    for entry in ledger.entries:
+        line, typed = entry.line, entry.community
+        if line.stage in UNDER_CONTRACT and not line.contracted:
+            line = replace(line, contracted=line.budget)
+            noted[CONTRACT_ASSUMED].append(entry.row)
+        if place := matched.get(typed):
+            placed.append((place, entry._replace(line=line)))
+        else:
+            message = UNKNOWN_COMMUNITY if typed else NO_COMMUNITY
+            faults.append(Fault(entry.row, message, {"typed": typed[:40]}, "community", typed, options))
+    new = list(_select_new(placed, noted))
+    read = replace(ledger.read, notes=[*ledger.read.notes, *list_notes(noted)], faults=faults)
+    return Plan(new, len(placed) - len(new), read)
+
+
+def _match_communities(
+    ledger: Ledger, communities: Sequence[Place], labels: dict[str, str]
+) -> dict[str, Place]:
+    """Return the community for each spelling in the ledger that fits exactly one."""
+    every = {key: one for key, one in places.by_names().items() if one.level == "community"}
+    # A community without a district has a shorter key, and the index tells levels by length.
+    every = {("", "", *key)[-3:]: one for key, one in every.items()}
+    names = naming.Names({key: one.code for key, one in every.items()})
+    matched = {labels[one.code]: one for one in communities}
+    for typed in {entry.community for entry in ledger.entries} - matched.keys():
+        if typed:
+            fits = [every[key] for key in names.found(typed)]
+        else:
+            fits = [one for one in every.values() if one.name in ledger.title] or list(communities)
+        if len(allowed := [one for one in fits if one.code in labels]) == 1:
+            matched[typed] = allowed[0]
+    return matched
+
+
+def _select_new(
+    placed: Sequence[tuple[Place, Entry]], noted: defaultdict[str, list[int]]
+) -> Iterator[tuple[Place, Line]]:
+    """Yield the lines that are not in the database, and note those that are there in another form."""
+    place_ids = {place.id for place, _ in placed}
+    in_file = {(place.id, entry.line.compute_key()): (place, entry) for place, entry in placed}
+    unmatched: defaultdict[tuple[int, str], list[Line]] = defaultdict(list)
+    for row in queries.list_current(place_ids):
+        if in_file.pop((row.place_id, row.key), None) is None:
+            stored = Line(*(getattr(row, one.name) for one in fields(Line)))
+            unmatched[row.place_id, fold_name(row.title)].append(stored)
+    own = {(place_id, year, fold_name(title)) for place_id, year, title in queries.list_own_titles(place_ids)}
+    for place, entry in in_file.values():
+        title = fold_name(entry.line.title)
+        if earlier := next(filter(entry.line.may_update, unmatched[place.id, title]), None):
+            unmatched[place.id, title].remove(earlier)
+            noted[CHANGED].append(entry.row)
+        elif (place.id, entry.line.year, title) in own:
+            noted[RUN_HERE].append(entry.row)
+        else:
+            yield place, entry.line

@@ -1,0 +1,81 @@
+"""Queries for imported projects."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from sqlalchemy import func, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.cycles.models import Cycle
+from micro_projects.db.expressions import in_or_below
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.imported import rules
+from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import require_found
+
+
+def get_by_code(code: str) -> ImportedProject:
+    """Return an imported project by its own code or that of its continuation. Raises `Refused` (404)."""
+    continued = select(SubjectRow.id).where(SubjectRow.kind == "project", SubjectRow.code == code)
+    query = select(ImportedProject).where(
+        (ImportedProject.code == code) | ImportedProject.project_id.in_(continued)
+    )
+    return require_found(db.session.scalar(query), rules.NOT_FOUND)
+
+
+def list_current(place_ids: Collection[int]) -> Sequence[ImportedProject]:
+    """Return the communities' imported projects that were not withdrawn."""
+    query = select(ImportedProject).where(
+        ImportedProject.place_id.in_(place_ids), ImportedProject.withdrawn_at.is_(None)
+    )
+    return db.session.scalars(query.order_by(ImportedProject.id)).all()
+
+
+def count_all(place_id: int) -> int:
+    """Return how many projects a community has ever imported."""
+    return db.session.scalar(select(func.count()).where(ImportedProject.place_id == place_id)) or 0
+
+
+def list_own_titles(place_ids: Collection[int]) -> list[tuple[int, int, str]]:
+    """Return (community id, year, title) of the projects that were proposed here."""
+    query = (
+        select(SubjectRow.place_id, Cycle.year, Project.title)
+        .join_from(Project, SubjectRow, SubjectRow.id == Project.id)
+        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
+        .where(SubjectRow.place_id.in_(place_ids), Project.proposal_id.is_not(None))
+    )
+    return [(place_id, year, title) for place_id, year, title in db.session.execute(query)]
+
+
+def list_waiting(paths: Sequence[str], limit: int, *, for_person: int = 0) -> Sequence[ImportedProject]:
+    """Return running projects whose balances are unconfirmed, except those that `for_person` vouched for."""
+    row = ImportedProject
+    query = select(row).where(
+        in_or_below(row.path, paths),
+        row.stage.in_(rules.RUNNING),
+        row.project_id.is_(None),
+        row.withdrawn_at.is_(None),
+        func.coalesce(row.imported_by, row.prepared_by, -1) != for_person,
+    )
+    return db.session.scalars(query.order_by(row.id).limit(limit)).all()
+
+
+def find_open_cycle(row: ImportedProject) -> Cycle | None:
+    """Return the cycle in which a project would continue: its own year's if that is open, else the newest."""
+    query = (
+        select(Cycle)
+        .join(SubjectRow, SubjectRow.id == Cycle.id)
+        .where(SubjectRow.place_id == row.place_id, Cycle.state == "open")
+        .order_by(Cycle.year != row.year, Cycle.year.desc(), Cycle.batch.desc())
+    )
+    return db.session.scalar(query.limit(1))
+
+
+def list_contractors() -> Sequence[Contractor]:
+    """Return the registered contractors by name."""
+    return db.session.scalars(
+        select(Contractor).where(Contractor.kind != "staff").order_by(Contractor.name)
+    ).all()

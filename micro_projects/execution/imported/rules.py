@@ -1,0 +1,90 @@
+"""A ledger's lines and stages, and when two lines are the same project. Pure."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from dataclasses import astuple, dataclass
+from datetime import date
+
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.text import normalize_width
+
+STAGES = {
+    "approved": N_("已立项"),
+    "contracted": N_("已签合同"),
+    "executing": N_("正在实施"),
+    "acceptance": N_("完工待验收"),
+    "finished": N_("已完成"),
+    "terminated": N_("已终止"),
+}
+RUNNING = {
+    "approved": "import_funded",
+    "contracted": "import_contracted",
+    "executing": "import_executing",
+    # Nothing is paid here for work that nobody has inspected here, so its delivery is still recorded.
+    "acceptance": "import_executing",
+}
+"""The stages from which a project continues, with the transition that takes it there."""
+UNDER_CONTRACT = ("contracted", "executing", "acceptance")
+
+NOT_FOUND = Refusal("no_imported_project", N_("没有这个导入的项目。"), N_("请从项目列表重新打开。"), 404)
+HAS_FAULTS = Refusal(
+    "ledger_faults", N_("台账里有要改的地方，什么也没有导入。"), N_("请照列出的行号改好，再试一次。"), 422
+)
+NOT_WAITING = Refusal(
+    "import_not_waiting", N_("这个项目已经接续、撤回或者办完了。"), N_("请刷新页面后再试。")
+)
+SAME_PERSON = Refusal(
+    "opening_same_person", N_("期初余额要由两个不同的人经手。"), N_("请另一位财务或街道专员确认。"), 403
+)
+NO_OPEN_CYCLE = Refusal(
+    "opening_no_cycle", N_("这个社区还没有启动年度，期初余额无处入账。"), N_("请先启动本年度，再来确认。")
+)
+NO_TERMS = Refusal("opening_no_terms", N_("还缺承接单位或合同日期。"), N_("请照原合同填写。"), 422)
+WRONG_DATES = Refusal(
+    "opening_dates", N_("签订日期不能晚于今天，预计完成日期不能早于今天。"), N_("请核对后再交。"), 422
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """What a ledger says about one project. The fields are those of `ImportedProject`."""
+
+    year: int
+    batch: str
+    title: str
+    kind: str
+    stage: str
+    budget: Money
+    contracted: Money | None
+    paid: Money | None
+    contractor: str
+    location: str
+    approved_on: date | None
+    finished_on: date | None
+
+    def compute_key(self) -> str:
+        """Return a digest of everything the line says."""
+        return hashlib.sha256(repr(astuple(self)).encode()).hexdigest()[:32]
+
+    def may_update(self, earlier: Line) -> bool:
+        """Return whether this can be a later state of a line with the same title: nothing tells them apart."""
+        pairs = (
+            (fold_name(self.batch), fold_name(earlier.batch)),
+            (fold_name(self.location), fold_name(earlier.location)),
+        )
+        if self.approved_on and earlier.approved_on:
+            same_time = self.approved_on == earlier.approved_on
+        else:
+            same_time = self.year == earlier.year
+        return same_time and all(new == old or not new or not old for new, old in pairs)
+
+
+_DIGITS = str.maketrans("一二三四五六七八九", "123456789", "第批")  # zh only
+
+
+def fold_name(name: str) -> str:
+    """Return a title, batch or company name without punctuation or variants of numbering, for comparison."""
+    return re.sub(r"\W", "", normalize_width(name)).casefold().translate(_DIGITS)

@@ -1,0 +1,129 @@
+"""An imported project's public page, with the forms that continue or withdraw it."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from flask import render_template, request, url_for
+from flask_babel import gettext as _
+from wtforms.fields import SelectChoice
+
+from micro_projects.community.places import queries as places
+from micro_projects.cycles.pack import KINDS
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.imported import actions, opening_actions, queries, rules
+from micro_projects.execution.imported.forms import ContractOpeningForm, OpeningForm, WithdrawForm
+from micro_projects.execution.imported.models import ImportedProject
+from micro_projects.execution.project import award_queries
+from micro_projects.execution.project import queries as projects
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.access import allow, may
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.preview import publish
+
+
+@bp.get("/imported-projects/<code>")
+@allow("project.read")
+def show_imported(code: str) -> str:
+    """Show what an office's ledger said about a project."""
+    return _render_page(queries.get_by_code(code))
+
+
+@bp.post("/imported-projects/<code>/vouch")
+@allow("project.import")
+def vouch_for_balances(code: str) -> Any:
+    """Record the first check of balances that were imported on the command line."""
+    row = queries.get_by_code(code)
+    return handle_form(
+        None,
+        lambda at: opening_actions.vouch_for_balances(get_actor(), row, at),
+        lambda refused: _render_page(row, refused),
+        url_for("projects.show_imported", code=code),
+    )
+
+
+@bp.post("/imported-projects/<code>/confirm")
+@allow("project.confirm_opening")
+def confirm_opening(code: str) -> Any:
+    """Confirm the opening balances and go to the continued project."""
+    row = queries.get_by_code(code)
+    form = _build_opening_form(row, request.form)
+
+    def confirm(at: datetime) -> str:
+        """Continue the project and return its URL."""
+        terms = None
+        if row.contracted:
+            contractor, retention = (
+                award_queries.contractor(form.contractor.data),
+                100 * (form.retention.data or 0),
+            )
+            terms = opening_actions.Terms(
+                contractor, form.number.data, form.signed_on.data, form.ends_on.data, retention
+            )
+        project = opening_actions.confirm_balances(
+            get_actor(), row, terms, at, from_budget=form.source.data == "budget"
+        )
+        return url_for("projects.project", code=project.code)
+
+    return handle_form(
+        form, confirm, lambda refused: _render_page(row, refused, opening=form), str, within=publish
+    )
+
+
+@bp.post("/imported-projects/<code>/withdraw")
+@allow("project.import")
+def withdraw_import(code: str) -> Any:
+    """Withdraw a project that was imported by mistake."""
+    row, form = queries.get_by_code(code), WithdrawForm()
+    return handle_form(
+        form,
+        lambda at: actions.withdraw_import(get_actor(), row, form.reason.data, at),
+        lambda refused: _render_page(row, refused, withdrawal=form),
+        url_for("projects.show_imported", code=code),
+        within=publish,
+    )
+
+
+def _build_opening_form(row: ImportedProject, submitted: Any = None) -> OpeningForm:
+    """Return the confirmation form, with the contractor selected if the ledger's name is registered."""
+    if not row.contracted:
+        return OpeningForm(submitted)
+    contractors = queries.list_contractors()
+    named = [
+        one.credit_code for one in contractors if rules.fold_name(one.name) == rules.fold_name(row.contractor)
+    ]
+    form = ContractOpeningForm(submitted, contractor=named[0] if len(named) == 1 else "")
+    form.contractor.choices = [
+        SelectChoice("", _("请选择")),
+        *(SelectChoice(one.credit_code, f"{one.name} {one.credit_code}") for one in contractors),
+    ]
+    return form
+
+
+def _render_page(
+    row: ImportedProject,
+    refused: Refused | None = None,
+    *,
+    opening: OpeningForm | None = None,
+    withdrawal: WithdrawForm | None = None,
+) -> str:
+    """Render the page with the forms that the user may submit."""
+    by = get_actor_or_none()
+    edits = not (row.project_id or row.withdrawn_at) and may(by, "project.import", row.place_id, row.path)
+    is_second = by is not None and row.vouched_by not in (None, by.id)
+    confirms = row.is_waiting and is_second and may(by, "project.confirm_opening", row.place_id, row.path)
+    return render_template(
+        "execution/imported/project.html",
+        row=row,
+        place=places.by_id(row.place_id),
+        continued=projects.by_id(row.project_id) if row.project_id else None,
+        open_cycle=queries.find_open_cycle(row) if confirms else None,
+        opening=(opening or _build_opening_form(row)) if confirms else None,
+        withdrawal=(withdrawal or WithdrawForm(None)) if edits else None,
+        kinds=KINDS,
+        rules=rules,
+        extra=format_refusal_lines(refused),
+    )
