@@ -69,7 +69,7 @@ def get_latest_batch(place: Place, year: int, now: datetime) -> Cycle:
     """Return the year's latest opened batch. Raises `Refused` if no further batch can follow it."""
     opened = [one for one in queries.list_batches(place.id, year) if one.pack_hash]
     require(opened, rules.NO_FIRST_BATCH)
-    require(now.astimezone(ZONE).year <= year, rules.YEAR_OVER, year=year)
+    require(not queries.is_year_over(opened[-1], now), rules.YEAR_OVER, year=year)
     return opened[-1]
 
 
@@ -121,13 +121,13 @@ def decided(cycle_id: int, carried: bool, by: Actor, now: datetime) -> None:
 def open_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
     """Open a cycle that the council approved: freeze and hash its rules and emit `cycle_opened` (C1)."""
     permit(by, "cycle.open", cycle.place_id, cycle.path)
-    require(cycle.batch == 1 or now.astimezone(ZONE).year <= cycle.year, rules.YEAR_OVER, year=cycle.year)
+    require(cycle.batch == 1 or not queries.is_year_over(cycle, now), rules.YEAR_OVER, year=cycle.year)
+    journal.apply_transition(cycle, MACHINE, "open", by=by, at=now)
     start_cycle(by, cycle, now)
 
 
 def start_cycle(by: Actor, cycle: Cycle, now: datetime) -> None:
-    """Freeze an approved cycle's rules and announce it. The caller has checked the permission."""
-    journal.apply_transition(cycle, MACHINE, "open", by=by, at=now)
+    """Freeze the rules of a cycle that has just been opened, and announce it."""
     cycle.pack_hash = hashlib.sha256(cycle.pack_json.encode()).digest()
     db.session.flush()
     cycle_hooks.cycle_opened.emit(cycle, by, now)

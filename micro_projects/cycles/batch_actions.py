@@ -45,5 +45,6 @@ def open_next_batch(by: Actor, place: Place, year: int, cut_off: date, now: date
     number = queries.get_next_batch_number(place.id, year)
     cycle = actions.save_plan(by, place, year, number, previous.pack_json, dates, now)
     journal.apply_transition(cycle, rules.MACHINE, "repeat", by=by, at=now, rules_of=previous.code)
+    journal.apply_transition(cycle, rules.MACHINE, "open_batch", by=by, at=now)
     actions.start_cycle(by, cycle, now)
     return cycle

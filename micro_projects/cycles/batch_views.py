@@ -18,7 +18,6 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.formatting import ZONE
 from micro_projects.web.preview import publish
 
 DEFAULT_WINDOW = timedelta(days=14)
@@ -51,8 +50,8 @@ def next_batch(place: str, year: int) -> Any:
 
 @bp.app_template_global()
 def next_batch_url(cycle: Cycle) -> str:
-    """Return the URL of the form if the user may add a batch to this cycle's year, else "". Runs no query."""
-    running = cycle.pack_hash is not None and now().astimezone(ZONE).year <= cycle.year
-    if not (running and may(get_actor_or_none(), "cycle.open_batch", cycle.place_id, cycle.path)):
+    """Return the URL of the form if the user may add a batch to this cycle's year, else ""."""
+    allowed = may(get_actor_or_none(), "cycle.open_batch", cycle.place_id, cycle.path)
+    if not allowed or cycle.pack_hash is None or queries.is_year_over(cycle, now()):
         return ""
     return url_for("cycles.next_batch", place=cycle.url_args["place"], year=cycle.year)

@@ -42,6 +42,11 @@ def select_rule_pack_released() -> ColumnElement[bool]:
     """Return the SQL condition on `Cycle` that the notice of its rule pack has been released."""
 
 
+@Hook
+def check_year_closed(cycle_id: int, /) -> bool:
+    """Return whether the accounts of the cycle's year are closed."""
+
+
 @Event
 def cycle_opened(cycle: Cycle, by: Actor, now: datetime, /) -> None:
     """A cycle was opened."""

@@ -25,6 +25,7 @@ from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import list_ancestor_paths
 from micro_projects.community.people.rules import WARNED
 from micro_projects.community.places.models import Place
+from micro_projects.cycles.hookspecs import check_year_closed
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.rules import NEEDED, NO_CYCLE
@@ -33,6 +34,7 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, parse_slug, slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
+from micro_projects.web.formatting import ZONE
 
 
 def cycle(community: str, year: Slug) -> Cycle:
@@ -71,6 +73,11 @@ def _of_place(place_id: int) -> Select[Cycle]:
 def list_batches(place_id: int, year: int) -> Sequence[Cycle]:
     """Return the batches of a community's year in order, whatever their state."""
     return db.session.scalars(_of(place_id).where(Cycle.year == year).order_by(Cycle.batch)).all()
+
+
+def is_year_over(cycle: Cycle, now: datetime) -> bool:
+    """Return whether the cycle's year can have no further batch: it is past, or its accounts are closed."""
+    return now.astimezone(ZONE).year > cycle.year or (cycle.state == "ended" and check_year_closed(cycle.id))
 
 
 def get_next_batch_number(place_id: int, year: int) -> int:

@@ -15,6 +15,7 @@ MACHINE = Machine(
         step("planned", "carry", "moved", "moderator", "C1"),
         # A later batch under the rules that the council has already approved for the year.
         step("planned", "repeat", "moved", "moderator worker officer", "C1"),
+        step("moved", "open_batch", "open", "moderator worker officer", "C1"),
         step("planned", "drop", "dropped", "moderator", "C1"),
         step("dropped", "replan", "planned", "moderator worker", "C1"),
         step("moved", "open", "open", "officer", "C1"),

@@ -7,6 +7,7 @@ ACTS = {
     "funds.release_rest": THE_CLOCK,
     "funds.disclose_month": THE_CLOCK,
     "funds.close_year": THE_CLOCK,
+    "funds.close_year_early": role("officer"),
     "funds.agree": role("officer", "worker"),
     "funds.contribute": role("finance"),
     "funds.propose_strike": role("finance"),

@@ -10,7 +10,6 @@ from flask_babel import gettext as _
 
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.rules import YEAR_OVER
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.funds import actions, queries
 from micro_projects.execution.funds.desk import desk
@@ -18,7 +17,6 @@ from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.year import queries as year_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import require
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.voting import hookspecs as voting_hooks
@@ -30,8 +28,6 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Post the year's grant with its first batch, and any money carried over from earlier years (C1)."""
     if cycle.batch == 1:
         actions.open_pool(cycle, by, now)
-    else:
-        require(not year_queries.is_closed(cycle.id), YEAR_OVER, year=cycle.year)
     closing_actions.bring(cycle, by, now)
 
 
@@ -103,6 +99,8 @@ BINDINGS = (
     proposal_hooks.get_urgent_budget.bind(urgent_available),
     voting_hooks.get_allowed_overshoot.bind(overshoot_available),
     web_hooks.list_desk_items.bind("funds", desk),
+    voting_hooks.check_budget_held_elsewhere.bind(year_queries.is_held_elsewhere),
+    cycle_hooks.check_year_closed.bind(year_queries.is_closed),
     cycle_hooks.cycle_opened.bind(cycle_opened),
     cycle_hooks.cycle_ended.bind(closing_actions.close_finished_year),
     voting_hooks.round_frozen.bind(round_frozen),

@@ -142,6 +142,11 @@ NOT_ENOUGH = Refusal(
     N_("“%(account)s”里只有%(balance)s，不够支出%(amount)s，没有办理。"),
     N_("请核对金额；资金余额见本年度的资金账目页。"),
 )
+NOT_CLOSABLE = Refusal(
+    "year_not_closable",
+    N_("现在不能结账：还有批次没有结束，或者资金被冻结，或者已经结过账。"),
+    N_("请在“全年预算和批次”页查看各批的进展。"),
+)
 NOTHING_TO_MOVE = Refusal("nothing_to_move", N_("金额要大于零。"), N_("请填写大于零的金额。"), 422)
 REASON_NEEDED = Refusal("reason_needed", N_("还没有写理由。"), N_("请写一两句为什么，这段话会公开。"), 422)
 GROUNDS_NEEDED = Refusal(

@@ -8,7 +8,6 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.pool import queries
-from micro_projects.web.formatting import ZONE
 
 OPEN_BATCH = N_("项目库里有%(count)d件提案在等：开启下一批")
 
@@ -17,8 +16,9 @@ def list_tasks(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return a task for each of the moderator's communities where proposals wait and no batch is coming."""
     place_ids = [one.place_id for one in actor.holdings if one.role == "moderator"]
     tasks = []
-    for place, year, count in queries.count_without_batch(place_ids, now) if place_ids else ():
-        if year < now.astimezone(ZONE).year:
+    for place, place_id, count in queries.count_without_batch(place_ids, now) if place_ids else ():
+        year, batch = queries.predict_next_batch(place_id, now)
+        if batch == 1:
             tasks.append(DeskItem(OPEN_BATCH, "cycles.plan", {"place": place}, facts={"count": count}))
         else:
             tasks.append(

@@ -9,8 +9,8 @@ from sqlalchemy import ColumnElement, Select, SQLColumnExpression, Text, cast, e
 
 from micro_projects.community.journal.models import DueWork, SubjectRow
 from micro_projects.community.places.models import Place
+from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.cycles.queries import asks, get_next_batch_number
 from micro_projects.db.query_cache import get_alias
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import holding
@@ -53,7 +53,7 @@ def _passed_over(proposal_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 def find_accepting_batch(own: Cycle, now: datetime) -> Cycle | None:
     """Return a batch of the community that accepts proposals now, preferably `own`; None between batches."""
-    query = _select_batches().where(_BATCH.place_id == own.place_id, asks(now), _rules_in_force())
+    query = _select_batches().where(_BATCH.place_id == own.place_id, cycles.asks(now), _rules_in_force())
     found = db.session.scalars(query).all()
     return own if own in found else next(iter(found), None)
 
@@ -69,8 +69,13 @@ def find_next_batch(place_id: int, now: datetime, proposal_id: int = 0) -> tuple
 
 def predict_next_batch(place_id: int, now: datetime) -> tuple[int, int]:
     """Return the year and number that a batch would have if it were opened now."""
-    year = now.astimezone(ZONE).year
-    return year, get_next_batch_number(place_id, year)
+    this_year = now.astimezone(ZONE).year
+    latest = next((one for one in cycles.of_place(place_id) if one.state != "dropped"), None)
+    if latest is None:
+        return this_year, 1
+    if cycles.is_year_over(latest, now):
+        return max(this_year, latest.year + 1), 1
+    return latest.year, latest.batch + 1
 
 
 def _admits() -> ColumnElement[bool]:
@@ -138,16 +143,15 @@ def find_current_code(pool_code: str) -> str | None:
 
 
 def count_without_batch(place_ids: Sequence[int], now: datetime) -> list[tuple[str, int, int]]:
-    """Return (community code, latest year, number waiting) where proposals wait and no batch is coming."""
+    """Return (community code, community id, number waiting) where proposals wait and no batch is coming."""
     coming = _select_batches().where(_BATCH.place_id.in_(place_ids), _is_upcoming(now))
     query = (
-        select(Place.code, func.max(Cycle.year), func.count())
+        select(Place.code, Place.id, func.count())
         .select_from(Proposal)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(Place, Place.id == SubjectRow.place_id)
-        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(Proposal.state == "pooled", Place.id.in_(place_ids))
         .where(Place.id.not_in(coming.with_only_columns(_BATCH.place_id).correlate(None)))
-        .group_by(Place.code)
+        .group_by(Place.code, Place.id)
     )
     return [(row[0], row[1], row[2]) for row in db.session.execute(query)]

@@ -26,6 +26,7 @@ OBJECTED = N_("定投票名单时，异议%(codes)s还没有办结，所以顺�
 ON_NOTICE = N_("定投票名单时，商议公开还没有期满，所以顺延。")
 EXCLUDED = N_("定投票名单时，和它互斥的提案已经立项或者还可能经复议立项，所以顺延。")
 NO_MONEY = N_("上一轮作废以后，剩下的钱不够办它，所以顺延。")
+BUDGET_SPENT = N_("全年的资金剩得不够办它，所以顺延。")
 COUNTED = N_("它还没有列入投票，本年度的表决就已经计票，所以顺延。那一轮即使作废，重新表决也不等它。")
 INCOMPLETE = N_("定投票名单时，表决条件还没有齐，所以顺延。")
 NO_LIST = {
@@ -49,6 +50,8 @@ def why(read: ProposalPage) -> Sentence | None:
         return build_message(instead.get(EXCLUDED, EXCLUDED))
     if facts.get("no_money"):
         return build_message(NO_MONEY)
+    if facts.get("budget_spent"):
+        return build_message(BUDGET_SPENT)
     if facts.get("counted"):
         return build_message(COUNTED)
     before = facts.get("from")

@@ -6,6 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.queries import list_batches
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.funds import queries, rules
@@ -18,7 +19,7 @@ from micro_projects.execution.funds.year import queries as year_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
-from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.refusal import N_, require
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -37,6 +38,16 @@ def close_finished_year(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Close the ledger of every batch of the cycle's year, unless another batch may still need the money (C3)."""
     permit(by, "funds.close_year", cycle.place_id, cycle.path)
     for batch in year_queries.list_closable(now, cycle.id):
+        end_year(batch, by, now)
+
+
+def close_year_early(by: Actor, cycle: Cycle, now: datetime) -> None:
+    """Close the cycle's year before 31 December. It can then have no further batch."""
+    permit(by, "funds.close_year_early", cycle.place_id, cycle.path)
+    states = {one.state for one in list_batches(cycle.place_id, cycle.year)}
+    batches = year_queries.list_closable(None, cycle.id)
+    require(batches and states <= {"ended", "dropped"}, rules.NOT_CLOSABLE)
+    for batch in batches:
         end_year(batch, by, now)
 
 

@@ -111,16 +111,18 @@ def awaits_closing() -> ColumnElement[bool]:
     return (Cycle.state == "ended") & ~closed & exists().where(Posting.cycle_id == Cycle.id)
 
 
-def list_closable(now: datetime, cycle_id: int | None = None) -> Sequence[Cycle]:
+def list_closable(now: datetime | None, cycle_id: int | None = None) -> Sequence[Cycle]:
     """Return the batches whose ledgers can be closed, optionally only in the year of `cycle_id`.
 
-    The calendar year must be over, with none of its batches open or frozen.
+    No batch of the year may be open or frozen. If `now` is given, the calendar year must be over as well.
     """
     other = get_alias(Cycle, "unfinished batch")
     busy = exists().where(
         other.id.in_(select_year_ids(Cycle.id)), (other.state == "open") | in_force(other.id)
     )
-    query = select(Cycle).where(awaits_closing(), Cycle.year < now.astimezone(ZONE).year, ~busy)
+    query = select(Cycle).where(awaits_closing(), ~busy)
+    if now is not None:
+        query = query.where(Cycle.year < now.astimezone(ZONE).year)
     if cycle_id is not None:
         query = query.where(Cycle.id.in_(select_year_ids(cycle_id)))
     return db.session.scalars(query.order_by(Cycle.ordinal, Cycle.id)).all()

@@ -4,16 +4,19 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import render_template
+from flask import redirect, render_template, url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.rules import NO_CYCLE, STATES
 from micro_projects.execution.funds.blueprint import bp
+from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.statement.total_queries import load_totals
 from micro_projects.execution.funds.year import queries
 from micro_projects.kernel.refusal import require
-from micro_projects.web.access import allow
+from micro_projects.web.access import allow, may
+from micro_projects.web.context import get_actor, get_actor_or_none
+from micro_projects.web.preview import publish
 
 
 @bp.get("/c/<place>/<int:year>/batches")
@@ -23,12 +26,25 @@ def year_budget(place: str, year: int) -> Any:
     community = places.community(place)
     batches = cycles.list_batches(community.id, year)
     require(batches, NO_CYCLE)
+    finished = all(one.state in ("ended", "dropped") for one in batches)
+    may_close = finished and may(get_actor_or_none(), "funds.close_year_early", community.id, community.path)
     return render_template(
         "execution/funds/year.html",
         place=community,
         year=year,
         batches=batches,
+        may_close=may_close and bool(queries.list_closable(None, batches[0].id)),
         states=STATES,
         by_batch=load_totals([one.id for one in batches]),
         totals=queries.load_year_totals(community.id, year),
     )
+
+
+@bp.post("/c/<place>/<int:year>/batches/close")
+@allow("funds.close_year_early")
+def close_year(place: str, year: int) -> Any:
+    """Close the year's accounts early, after a preview."""
+    cycle = cycles.cycle(place, year)
+    with publish() as now:
+        closing_actions.close_year_early(get_actor(), cycle, now)
+    return redirect(url_for("funds.year_budget", place=place, year=year), 303)

@@ -1,0 +1,75 @@
+"""Demo steps for the project pool, a second batch and the end of the budget year."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import timedelta
+
+from micro_projects.demo import proposing
+from micro_projects.demo.ideas import Idea
+from micro_projects.demo.pictures import picture
+from micro_projects.demo.stage import Stage
+from micro_projects.web.formatting import ZONE
+
+SECOND_BATCH = (
+    Idea(
+        "暑期儿童安全课堂",
+        "暑假里不少孩子白天独自在家，不懂防溺水和用电安全。",
+        "请社工和消防员上六次课，每次一个半小时。",
+        "社区党群服务中心一楼",
+        "约 60 名小学生",
+        "service",
+        9000,
+    ),
+    Idea(
+        "公交站旁加两张长椅",
+        "老人等车要站十几分钟，买的菜只能放在地上。",
+        "在站牌旁装两张带扶手的长椅。",
+        "社区东门公交站",
+        "每天等车的老人",
+        "goods",
+        5000,
+    ),
+)
+WAITING = (
+    Idea(
+        "长者手机课堂",
+        "不少老人不会用手机挂号、缴费，也分不清诈骗短信。",
+        "每周一次小班课，共八次，志愿者一对一辅导。",
+        "社区长者活动室",
+        "约 40 位老人",
+        "service",
+        7000,
+    ),
+)
+WINDOW = timedelta(days=60)
+"""Long enough that the second batch is still collecting when visitors arrive."""
+BOARD = "社区公告栏"
+
+
+def fill_pool(stage: Stage, base: str, ideas: Sequence[Idea]) -> None:
+    """Demo step: propose after the cut-off, and collect some support in the project pool (P2)."""
+    for n, idea in enumerate(ideas):
+        code = proposing.propose(stage, base, f"resident{41 + n}", idea)
+        proposing.second(stage, code, [f"resident{45 + k}" for k in range(3 + 2 * n)])
+
+
+def open_second_batch(stage: Stage, base: str) -> None:
+    """Demo step: open the next batch with one form and post its notice (C1)."""
+    cut_off = (stage.clock.at + WINDOW).astimezone(ZONE)
+    page = stage.by("moderator").submit(f"{base}/batches/new", cut_off=f"{cut_off:%Y-%m-%d}")
+    stage.step("C1", "沿用规则开启第2批", page)
+    notice = f"{stage.cast.code}-{page.path.rpartition('/')[2]}-C1"
+    stage.go(stage.clock.at + timedelta(minutes=10))  # time to sign and print it
+    photo = {"photo": ("board.jpg", picture(notice, 0), "image/jpeg")}
+    stage.by("worker1").submit(
+        f"/notices/{notice}/report", files=photo, board=BOARD, photo_alt=f"贴在{BOARD}的公示"
+    )
+
+
+def close_year(stage: Stage, base: str) -> None:
+    """Demo step: close the accounts, unless the end of the calendar year has already done so (C3)."""
+    officer = stage.by("officer")
+    page = officer.get(f"{base}/batches")
+    if any(form.action.endswith("/batches/close") for form in page.forms):
+        officer.send(page, "/batches/close")

@@ -1,0 +1,46 @@
+"""What happens to a ballot when the year's other batches have used the budget (P10)."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from micro_projects.community.letters.actions import batch_notifications
+from micro_projects.cycles.models import Cycle
+from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, require
+from micro_projects.proposals.proposal import notifications
+from micro_projects.proposals.proposal.moving import take_each
+from micro_projects.voting import hookspecs as voting_hooks
+from micro_projects.voting.freezing import queries
+from micro_projects.voting.freezing.facts import most_for_one
+from micro_projects.voting.freezing.queries import Candidate
+from micro_projects.voting.rounds.rules import NOT_ROUND_YET
+from micro_projects.web.access import permit
+
+DEFERRED = N_(
+    "全年的资金剩得不够办提案《%(title)s》，所以顺延；附议保留，有了资金可以再表决，也可以带到下一批。"
+)
+
+
+def funds_nothing(cycle: Cycle, candidates: Sequence[Candidate]) -> bool:
+    """Return whether the money available now covers none of the ready proposals, so that a vote would be pointless."""
+    ready = [one.proposal.id for one in candidates if one.standing.ready]
+    most, opined = most_for_one(cycle), opinions.in_force(ready)
+    return all(queries.cost_of(text, opined.get(key)) > most for key, text in queries.versions(ready).items())
+
+
+def defer_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool) -> None:
+    """Defer the ready proposals if none can be funded and no other batch may still release money."""
+    permit(by, "round.freeze", cycle.place_id, cycle.path)
+    candidates = queries.candidates([cycle.id], simplified)[cycle.id]
+    require(
+        funds_nothing(cycle, candidates) and not voting_hooks.check_budget_held_elsewhere(cycle.id),
+        NOT_ROUND_YET,
+    )
+    ready = [one.proposal for one in candidates if one.standing.ready]
+    with batch_notifications():
+        take_each(ready, "defer", by=by, at=now, budget_spent=True)
+        for proposal in ready:
+            notifications.send([proposal.author_id], DEFERRED, proposal, now)
