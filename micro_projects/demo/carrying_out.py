@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from micro_projects.cycles import queries as cycles
-from micro_projects.demo import evaluating, executing, watching
+from micro_projects.demo import batches, evaluating, executing, watching
 from micro_projects.demo.executing import Work
 from micro_projects.demo.stage import Stage
 from micro_projects.execution.project import queries as projects
@@ -41,6 +41,7 @@ def look_back(stage: Stage, codes: Sequence[str], lessons: dict[str, str], year:
     works = [recalled(stage, code) for code in codes]
     evaluating.evaluate(stage, works, {code: lessons[code] or LESSON for code in codes})
     stage.until(lambda: has_ended(stage, year), 60, "the cycle ends")
+    batches.close_year(stage, f"/c/{stage.cast.code}/{year}")
     stage.step("C3", "年度结束，余款退回", f"/c/{stage.cast.code}/{year}")
 
 

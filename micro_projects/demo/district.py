@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from micro_projects.community.people.actions import hash_password
-from micro_projects.demo import listing, neighbours, resolving, side_by_side, stations
+from micro_projects.demo import batches, listing, neighbours, resolving, side_by_side, stations
 from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN, Cast
 from micro_projects.demo.founding import found, found_another
 from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS
@@ -72,15 +72,19 @@ def _sitting(stage: Stage) -> None:
     year.open_cycle()
     year.propose(MEILIN_IDEAS)
     stations.to_talks(year)
+    batches.fill_pool(stage, year.base, batches.WAITING)
     stations.to_council(year)
 
 
 def _voting(stage: Stage) -> None:
-    """Demo step: simulate a community up to an open vote with some ballots cast."""
+    """Demo step: simulate a community up to an open vote with some ballots cast, while a second batch collects."""
     year = Year(stage, stage.clock.at.astimezone(ZONE).year)
     year.open_cycle()
     year.propose(GUIYUAN_IDEAS)
     stations.to_talks(year)
+    batches.fill_pool(stage, year.base, batches.SECOND_BATCH)
+    if stage.clock.at.astimezone(ZONE).year == year.year:
+        batches.open_second_batch(stage, year.base)
     stations.to_council(year)
     stations.to_vote(year)
     stage.go(stage.clock.at + timedelta(hours=10))

@@ -6,6 +6,7 @@ from datetime import datetime, time, timedelta
 
 from micro_projects.demo import (
     banking,
+    batches,
     debating,
     deliberating,
     evaluating,
@@ -215,6 +216,7 @@ class Year:
         neighbours.mend(stage, works[1].code, works[1].contractor)
         evaluating.evaluate(stage, works, {code: idea.lesson for code, idea in self.codes.items()})
         stage.pass_days(3)
+        batches.close_year(stage, self.base)
         stage.step("C3", "年度结束，余款退回", self.base)
         banking.bring_statement(stage, banking.FEE)
 

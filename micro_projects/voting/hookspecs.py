@@ -13,6 +13,11 @@ from micro_projects.voting.rounds.models import Round
 
 
 @Hook
+def check_budget_held_elsewhere(cycle_id: int, /) -> bool:
+    """Return whether another batch of the year holds money that may still come free."""
+
+
+@Hook
 def get_round_budget(cycle_id: int, /) -> Money:
     """Return the money that a voting round may allocate."""
 

@@ -20,7 +20,8 @@ MACHINE = Machine(
         step("pooled", "admit", "submitted", CLOCK, "P2"),
         step("pooled", "withdraw", "withdrawn", "resident worker", "P2"),
         step("pooled", "lapse", "lapsed", CLOCK, "P2"),
-        step("submitted", "second", "seconded", "resident worker", "P3"),
+        # By the scheduler: if it collected enough seconds in the pool.
+        step("submitted", "second", "seconded", f"resident worker {CLOCK}", "P3"),
         step("submitted", "fail_seconding", "not_seconded", CLOCK, "P3"),
         step("seconded", "screen_in", "screened_in", "officer district", "P4"),
         step("seconded", "screen_out", "screened_out", "officer district", "P4"),
