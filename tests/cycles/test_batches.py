@@ -5,9 +5,13 @@ from datetime import timedelta
 import pytest
 
 from makers.batches import open_batch
+from makers.cycles import dates
 from makers.projects import Works
 from makers.visits import Visits
-from micro_projects.cycles import queries
+from micro_projects.community.journal.actions import apply_transition
+from micro_projects.cycles import actions, queries
+from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.rules import MACHINE
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.year.queries import find_available, load_year_totals
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -104,3 +108,13 @@ def test_officer_closes_the_year_early_once_every_batch_has_ended(story, visits)
     assert load_totals(story).returned == BUDGET
     visits.sees("moderator", FORM, 409)
     assert "预计由2027年第1批办理" in visits.sees("", "/c/FT-LH/pool")
+
+
+def test_doctor_finds_new_rules_that_skipped_the_council(story):
+    by, rules = story.as_("moderator"), Pack(seconders=1).frozen().decode()
+    with begin_write() as now:
+        cycle = actions.save_plan(by, story.founded.place(), 2026, 2, rules, dates(now), now)
+        for step in ("repeat", "open_batch"):
+            apply_transition(cycle, MACHINE, step, by=by, at=now)
+        actions.start_cycle(by, cycle, now)
+    assert findings() == ["cycle FT-LH-2026B2 has new rules, but the council did not vote on them"]
