@@ -23,6 +23,7 @@ nav:
           - procedure/index.md
           - procedure/roles.md
           - procedure/cycle.md
+          - procedure/batches.md
           - procedure/proposals.md
           - procedure/deliberation.md
           - procedure/voting.md
@@ -39,6 +40,7 @@ nav:
           - procedure/index.zh-CN.md
           - procedure/roles.zh-CN.md
           - procedure/cycle.zh-CN.md
+          - procedure/batches.zh-CN.md
           - procedure/proposals.zh-CN.md
           - procedure/deliberation.zh-CN.md
           - procedure/voting.zh-CN.md
