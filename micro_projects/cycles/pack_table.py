@@ -113,11 +113,13 @@ def _in_points(name: str, value: int) -> str:
     return str(_(_PER_BALLOT, n=f"{(Decimal(value) / 10_000).normalize():f}"))
 
 
-def notice_ground(pack: Pack, kind: str) -> str:
+def notice_ground(pack: Pack, kind: str, *, simplified: bool = False) -> str:
     """Return a sentence citing the rule, and any guidance, that sets the period for notices of `kind`."""
     days, standard = pack.notice_days.get(kind), Pack().notice_days.get(kind)
     if days is None:
         return str(_("本年度实施细则没有给这一类规定公示期，公布即可，不等期满"))
+    if simplified and pack.simplified_notice_days < days:
+        return str(_("本年度实施细则“简易程序公示期”：%(line)s", line=said(pack, "simplified_notice_days")))
     line = _of_part("notice_days", kind, days)
     if days != standard:
         return str(_("本年度实施细则“公示工作日”：%(line)s（本社区自定）", line=line))

@@ -70,6 +70,12 @@ KINDS = (
         "proposal.note_overdue",
     ),
     DisclosureKind(
+        "procedure.changed",
+        N_("改走一般程序"),
+        N_("提案或项目的金额超过简易程序限额时公开。"),
+        "procedure.change",
+    ),
+    DisclosureKind(
         "proposal.moved",
         N_("提案进展"),
         N_("提案状态改变、而没有其他公开时公开：从什么状态到什么状态。"),
@@ -90,6 +96,7 @@ CODES = {
     "party": condition_rules.PARTIES,
     "step": overdue_actions.STEPS | {"appeal": N_("初审申诉")},
     "supplement": {
+        "outgrown": N_("改走一般程序"),
         "readmitted": N_("申诉成立，重新列入"),
         "fact": N_("事实有误"),
         "substance": N_("实质内容"),

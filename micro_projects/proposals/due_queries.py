@@ -36,6 +36,9 @@ from micro_projects.proposals.told_queries import is_told as is_told
 from micro_projects.proposals.told_queries import let_go as let_go
 from micro_projects.proposals.told_queries import told as told
 
+Simplified = bool | SQLColumnExpression[bool]
+"""Which procedure is meant. A cycle votes separately on its simplified and its standard proposals."""
+
 
 class Waiting(NamedTuple):
     """A waiting proposal, with the start of its wait and the cycle whose rules set the deadline."""
@@ -92,6 +95,19 @@ def _some(cycle_id: SQLColumnExpression[int], states: Sequence[str]) -> ColumnEl
     """Build the SQL condition that a cycle has submitted proposals in one of `states`."""
     count = ProposalCount
     return exists().where(count.cycle_id == cycle_id, count.in_state.in_(states), SOME)
+
+
+def _some_under(
+    cycle_id: SQLColumnExpression[int], states: Sequence[str], simplified: Simplified
+) -> ColumnElement[bool]:
+    """Build the SQL condition that a cycle has proposals of one procedure in one of `states`."""
+    one, listed = get_alias(Proposal, "of procedure"), get_alias(ProposalNumber, "of procedure")
+    # A scalar subquery makes the database read the cycle's list rather than every proposal in these states.
+    matches = select(one.state.in_(states) & (one.simplified == simplified)).where(
+        one.id == listed.proposal_id
+    )
+    found = exists().where(listed.cycle_id == cycle_id, matches.correlate_except(one).scalar_subquery())
+    return _some(cycle_id, states) & found.correlate_except(listed)
 
 
 def _phases_with(name: str, state: str) -> Select[Phase]:
@@ -161,66 +177,75 @@ def asking_limit() -> ColumnElement[datetime | None]:
     return case((~left.correlate(Proposal), limit.scalar_subquery()))
 
 
-def round_over(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+def round_over(cycle_id: SQLColumnExpression[int], simplified: Simplified = False) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle's voting is finished: it has a result or decided proposals, and none
     awaits a vote. Mirrors `rules.round_over`.
     """
-    to_come = _some(cycle_id, ("on_ballot",)) | (_some(cycle_id, rules.UNDER_WAY) & _void(cycle_id))
-    return (_result(cycle_id) | _some(cycle_id, rules.AFTER_BALLOT)) & ~to_come
+    repeated = _some_under(cycle_id, rules.UNDER_WAY, simplified) & _void(cycle_id, simplified)
+    to_come = _some_under(cycle_id, ("on_ballot",), simplified) | repeated
+    return (_result(cycle_id, simplified) | _some_under(cycle_id, rules.AFTER_BALLOT, simplified)) & ~to_come
 
 
-def is_counted(cycle_id: int) -> bool:
+def is_counted(cycle_id: int, simplified: bool = False) -> bool:
     """Return whether the cycle's voting is finished."""
-    return bool(db.session.scalar(select(round_over(literal(cycle_id)))))
+    return bool(db.session.scalar(select(round_over(literal(cycle_id), simplified))))
 
 
-def has_result(cycle_id: int) -> bool:
+def has_result(cycle_id: int, simplified: bool = False) -> bool:
     """Return whether the cycle has published the result of a round that is not void."""
-    return bool(db.session.scalar(select(_result(literal(cycle_id)))))
+    return bool(db.session.scalar(select(_result(literal(cycle_id), simplified))))
 
 
-def _result(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+def _result(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle has a result notice (D3) for a round that is not void."""
     void = exists().where(
         NoticeSubject.notice_id == Notice.id,
         JournalEntry.subject_id == NoticeSubject.subject_id,
         JournalEntry.act == "round.void",
     )
-    return exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D3", ~void.correlate(Notice))
+    posted = exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D3", Notice.simplified == simplified)
+    return posted.where(~void.correlate(Notice)).correlate_except(Notice)
 
 
-def is_void(cycle_id: int) -> bool:
+def is_void(cycle_id: int, simplified: bool = False) -> bool:
     """Return whether the cycle's latest voting round was declared void."""
-    return bool(db.session.scalar(select(_void(literal(cycle_id)))))
+    return bool(db.session.scalar(select(_void(literal(cycle_id), simplified))))
 
 
-def _void(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+def _void(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle's latest round is void."""
     held = get_alias(SubjectRow, "last round")
     last = select(func.max(held.id)).where(held.cycle_id == cycle_id, held.kind == "round")
+    last = last.where(proposal_hooks.select_round_simplified(held.id) == simplified)
     of_it = JournalEntry.subject_id == last.correlate_except(held).scalar_subquery()
     return exists().where(of_it, JournalEntry.act == "round.void").correlate_except(JournalEntry)
 
 
-def has_deferred(cycle_id: int) -> bool:
+def has_deferred(cycle_id: int, simplified: bool = False) -> bool:
     """Return whether the cycle has a deferred proposal that was not carried into a later cycle."""
-    return bool(db.session.scalar(select(_not_carried(literal(cycle_id)))))
+    return bool(db.session.scalar(select(_not_carried(literal(cycle_id), simplified))))
 
 
-def _not_carried(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+def _not_carried(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle has a deferred proposal not carried over. Scans only that cycle's list."""
     one = ProposalNumber.proposal_id
-    state = select(Proposal.state).where(Proposal.id == one).correlate(ProposalNumber).scalar_subquery()
+    of_procedure = select(Proposal.state).where(Proposal.id == one, Proposal.simplified == simplified)
+    state = of_procedure.correlate(ProposalNumber).scalar_subquery()
     carried = exists().where(Proposal.carried_from_id == one).correlate(ProposalNumber)
     query = select(one).where(ProposalNumber.cycle_id == cycle_id, state == "deferred", ~carried)
     return query.correlate_except(ProposalNumber).exists()
 
 
+def _awaits_vote(cycle_id: SQLColumnExpression[int], simplified: bool) -> ColumnElement[bool]:
+    """Build the SQL condition that proposals of one procedure may still reach a cycle's ballot."""
+    others = [state for state in rules.BEFORE_BALLOT if state != "deferred"]
+    deferred = _some(cycle_id, ("deferred",)) & _not_carried(cycle_id, simplified)
+    return (_some_under(cycle_id, others, simplified) | deferred) & ~round_over(cycle_id, simplified)
+
+
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """Build the SQL condition that unfinished proposals stop a cycle from ending, mirroring `rules.unfinished`."""
-    others = [state for state in rules.BEFORE_BALLOT if state != "deferred"]
-    deferred = _some(cycle_id, ("deferred",)) & _not_carried(cycle_id)
-    before = ~round_over(cycle_id) & (_some(cycle_id, others) | deferred)
+    before = _awaits_vote(cycle_id, simplified=False) | _awaits_vote(cycle_id, simplified=True)
     undisclosed = ~exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D1")
     return undisclosed | _some(cycle_id, rules.UNFINISHED) | before
 

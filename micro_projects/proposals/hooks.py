@@ -30,6 +30,7 @@ from micro_projects.proposals.proposal import (
     deferring,
     disclosure_actions,
     page_queries,
+    procedure,
     queries,
     rules,
     urgent_actions,
@@ -155,9 +156,11 @@ def waits_for(subject_id: int, notice: Notice) -> bool:
     """
     if notice.kind not in WAIT_FOR:
         return True
-    state = queries.by_id(subject_id).state
+    proposal = queries.by_id(subject_id)
+    state = proposal.state
     if (notice.kind, state) == ("D1", "deferred"):  # while the council may still take it up
-        return not due_queries.is_counted(notice.cycle_id) and not queries.carried_to(subject_id)
+        counted = due_queries.is_counted(notice.cycle_id, proposal.simplified)
+        return not counted and not queries.carried_to(subject_id)
     if state not in WAIT_FOR[notice.kind]:
         return False
     return state not in ("advanced", "selected") or told_queries.is_told(subject_id, notice.kind)
@@ -179,16 +182,21 @@ def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> 
 
 def unfinished(cycle_id: int) -> bool:
     """Return whether unfinished proposals stop the cycle from ending (C3). Those carried over do not count."""
-    states = queries.states(cycle_id)
-    if "deferred" in states and not due_queries.has_deferred(cycle_id):
+    states = procedure.load_states(cycle_id)
+    return any(_is_unfinished(cycle_id, simplified, states[simplified]) for simplified in states)
+
+
+def _is_unfinished(cycle_id: int, simplified: bool, states: set[str]) -> bool:
+    """Return whether the proposals of one procedure, which are in `states`, stop the cycle from ending."""
+    if "deferred" in states and not due_queries.has_deferred(cycle_id, simplified):
         states.remove("deferred")
     return rules.unfinished(
         states,
         disclosed=queries.first_notice(cycle_id, "D1") is not None,
         appeals_closed=str(cycle_id) in queries.done_keys(rules.APPEALS_CLOSED),
         appeal_open=queries.appeal_open(cycle_id),
-        result=due_queries.has_result(cycle_id),
-        void=due_queries.is_void(cycle_id),
+        result=due_queries.has_result(cycle_id, simplified),
+        void=due_queries.is_void(cycle_id, simplified),
     )
 
 

@@ -3,7 +3,7 @@
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, Protocol
 
@@ -16,7 +16,7 @@ from micro_projects.kernel.hooks import Event, Hook, KindHook
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.rules import Standing
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
-from micro_projects.web.i18n.messages import Sentence
+from micro_projects.web.i18n.messages import AgendaDue, Sentence
 
 
 class HistoryEntry(Protocol):
@@ -55,6 +55,23 @@ def select_office_deadline(
     purpose: str, proposal_id: int | SQLColumnExpression[int], /
 ) -> Select[datetime | None]:
     """Return a query for the sub-district office's deadline on a motion that was passed to it."""
+
+
+@Hook
+def select_round_simplified(round_id: SQLColumnExpression[int], /) -> SQLColumnExpression[bool]:
+    """Return the SQL expression for whether a voting round belongs to the simplified procedure."""
+
+
+@Hook
+def assess_screened_proposal(
+    by: Actor, proposal: Proposal, price: Money | None, feasible: bool, reason: str, now: datetime, /
+) -> None:
+    """Record the feasibility and price that were entered together with a passed screening."""
+
+
+@KindHook
+def draft_upcoming_motions(earliest: Mapping[Proposal, datetime | None], /) -> list[AgendaDue]:
+    """Return the motions that will be due on these proposals once their notices clear; registered per purpose."""
 
 
 @Hook

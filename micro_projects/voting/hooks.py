@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -15,7 +15,9 @@ from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.cycles import hookspecs as cycle_hooks
+from micro_projects.cycles import queries as cycles
 from micro_projects.db.query_cache import built_once
+from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Lot, Notice
 from micro_projects.disclosure.log.queries import newest_of_each
@@ -32,7 +34,14 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting import restoring, week
 from micro_projects.voting.entry import desk as paper_desk
-from micro_projects.voting.freezing.queries import is_not_repeated, never_rewritten, review_until, roll_until
+from micro_projects.voting.freezing.queries import (
+    cost_of,
+    is_not_repeated,
+    never_rewritten,
+    review_until,
+    roll_until,
+    versions,
+)
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import pages as keeper_pages
 from micro_projects.voting.keepers.queries import to_vote_or_kept
@@ -142,19 +151,54 @@ def proposals_due(place_id: int, now: datetime) -> list[AgendaDue]:
             continue
         for line in queries.result(round_.id):
             if line.allocation is None and line.project.proposal_id is not None:
-                facts = {"code": line.project.code, "title": line.project.title, "cost": line.project.cost}
+                row = line.project
                 found.append(
-                    AgendaDue(
-                        Subject("proposal", line.project.proposal_id),
-                        line.project.code,
-                        build_message(N_("决议提案“%(title)s”"), title=line.project.title),
-                        build_message(
-                            N_("同意把提案%(code)s“%(title)s”列入本年度实施，费用%(cost)s。"), **facts
-                        ),
-                        line.project.text_hash,
-                    )
+                    _draft_resolution(line.project.proposal_id, row.code, row.title, row.cost, row.text_hash)
                 )
     return found
+
+
+def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaDue]:
+    """Return the motions to fund those simplified proposals on notice that the council will decide."""
+    to_come = {
+        cycle_id
+        for cycle_id in {p.cycle_id for p in earliest if p.cycle_id}
+        if cycles.by_id(cycle_id).pack.simplified_resolve_by == "council"
+        and all(one.state == "void" for one in queries.list_by_procedure(cycle_id, simplified=True))
+    }
+    ids = [p.id for p in earliest]
+    texts, opined = versions(ids), opinions.in_force(ids)
+    return [
+        _draft_resolution(
+            p.id, p.code, p.title, cost_of(texts[p.id], opined.get(p.id)), texts[p.id].text_hash, at
+        )
+        for p, at in earliest.items()
+        if p.cycle_id in to_come
+    ]
+
+
+def _draft_resolution(
+    proposal_id: int,
+    code: str,
+    title: str,
+    cost: Money,
+    text_hash: bytes | None,
+    earliest: datetime | None = None,
+) -> AgendaDue:
+    """Build the council's motion to fund one proposal."""
+    return AgendaDue(
+        Subject("proposal", proposal_id),
+        code,
+        build_message(N_("决议提案“%(title)s”"), title=title),
+        build_message(
+            N_("同意把提案%(code)s“%(title)s”列入本年度实施，费用%(cost)s。"),
+            code=code,
+            title=title,
+            cost=cost,
+        ),
+        text_hash,
+        earliest=earliest,
+    )
 
 
 def proposal_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
@@ -358,6 +402,8 @@ BINDINGS = (
     cycle_hooks.list_due_motions.bind("proposal.resolve", proposals_due),
     cycle_hooks.apply_motion_decision.bind("proposal.resolve", proposal_decided),
     disclosure_hooks.apply_upheld_objection.bind("round", objection_upheld),
+    proposal_hooks.draft_upcoming_motions.bind("proposal.resolve", draft_upcoming),
+    proposal_hooks.select_round_simplified.bind(queries.select_simplified),
     proposal_hooks.get_voted_text_hash.bind(resolved_hash),
     proposal_hooks.get_voted_cost.bind(resolved_cost),
     web_hooks.list_desk_items.bind("voting", desk),

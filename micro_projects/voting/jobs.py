@@ -32,25 +32,39 @@ from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
 Step = Callable[..., object]
 """A job step, called with (actor, round, now) and the precomputed value if the job has `ahead`."""
 UNFUNDED, EXCLUDED, UNREADY = "unfunded", "excluded", "unready"
+SIMPLIFIED = "simplified"
 
 
 def to_freeze(now: datetime) -> Iterator[Due]:
     """Yield the cycles that are due to freeze a round (P10) or to end proposals that will get none."""
-    waiting = freezing_queries.without_round(now + ANNOUNCED)
+    small = {due.key.partition(":")[0]: due for due in _list_due_freezes(now, simplified=True)}
+    for due in small.values():
+        yield Due(f"{due.key}:{SIMPLIFIED}", due.due_at)
+    for due in _list_due_freezes(now, simplified=False):
+        if due.key.partition(":")[0] not in small:  # a cycle has one round at a time
+            yield due
+
+
+def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
+    """Yield the due freezes and endings of one procedure."""
+    waiting = freezing_queries.without_round(now + ANNOUNCED, simplified)
     if not waiting:
         return
-    found = freezing_queries.candidates([due.cycle_id for due in waiting])
+    found = freezing_queries.candidates([due.cycle_id for due in waiting], simplified)
     for due in waiting:
         cycle = cycles.by_id(due.cycle_id)
         candidates = found.get(cycle.id, [])
+        if not candidates or (due.number > 1 and freezing_queries.awaits_approval(cycle.id)):
+            continue
+        earlier = queries.list_by_procedure(cycle.id, simplified) if due.number > 1 else []
+        void = earlier[-1] if earlier else None
         if not freeze_actions.may_freeze(cycle, candidates, now):
             if any(one.standing.back_in_vain for one in candidates):
                 yield Due(f"{cycle.id}:{EXCLUDED}:{due.number}", now)
-            elif due.number > 1 and (out := freeze_actions.waited_out(cycle, candidates, now)):
+            elif void and (out := freeze_actions.waited_out(cycle, candidates, now)):
                 first = out[0].proposal
                 yield Due(f"{cycle.id}:{UNREADY}:{first.id}:{first.state_since.isoformat()}", now)
             continue
-        void = queries.of_cycle(cycle.id)[-1] if due.number > 1 else None
         if void and freeze_actions.waits_after_void(void, now):
             continue
         if void is None or not freezing_queries.lacks_money(void):
@@ -71,15 +85,15 @@ def freeze(due: Due, now: datetime, roll: enrolment.Listed | None = None) -> Non
     that are unfunded, excluded or not ready.
     """
     cycle_id, what, *_ = due.key.split(":")
-    cycle = cycles.by_id(int(cycle_id))
+    cycle, simplified = cycles.by_id(int(cycle_id)), due.key.endswith(SIMPLIFIED)
     if what == UNFUNDED:
-        freeze_actions.leave_unfunded(CLOCK_ACTOR, cycle, now)
+        freeze_actions.leave_unfunded(CLOCK_ACTOR, cycle, now, simplified=simplified)
     elif what == EXCLUDED:
-        freeze_actions.leave_excluded(CLOCK_ACTOR, cycle, now)
+        freeze_actions.leave_excluded(CLOCK_ACTOR, cycle, now, simplified=simplified)
     elif what == UNREADY:
-        freeze_actions.leave_unready(CLOCK_ACTOR, cycle, now)
+        freeze_actions.leave_unready(CLOCK_ACTOR, cycle, now, simplified=simplified)
     else:
-        freeze_actions.freeze(CLOCK_ACTOR, cycle, now, roll)
+        freeze_actions.freeze(CLOCK_ACTOR, cycle, now, roll, simplified=simplified)
 
 
 def _job(
@@ -176,7 +190,8 @@ JOBS = (
         to_freeze,
         freeze,
         ahead=_roll,
-        among=any_of(freezing_queries.select_without_round(NOW + ANNOUNCED)),
+        among=any_of(freezing_queries.select_without_round(NOW + ANNOUNCED))
+        | any_of(freezing_queries.select_without_round(NOW, simplified=True)),
     ),
     _job(
         "round.enrol",

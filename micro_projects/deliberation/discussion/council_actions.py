@@ -84,8 +84,8 @@ def require_may_advance(proposal: Proposal) -> None:
 
 
 def post_d2(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datetime) -> None:
-    """Post the public notice of the deliberation results (D2), one per cycle, for the proposals that a council
-    session advanced, once its minutes are final (P9).
+    """Post the public notice of the deliberation results (D2), one per cycle and procedure, for the proposals that a
+    council session advanced, once its minutes are final (P9).
     """
     carried = {
         m.subject_id: m
@@ -95,10 +95,10 @@ def post_d2(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datet
         and m.choice in ("carry", "to_residents")
     }
     waiting = [p for p in proposals.by_ids(list(carried)) if p.state == "advanced"]
-    of_cycle: dict[int, list[Proposal]] = defaultdict(list)
+    of_cycle: dict[tuple[int, bool], list[Proposal]] = defaultdict(list)
     for proposal in waiting:
         assert proposal.cycle_id is not None
-        of_cycle[proposal.cycle_id].append(proposal)
+        of_cycle[proposal.cycle_id, proposal.simplified].append(proposal)
     for rows in of_cycle.values():
         _post(rows, carried, session, by, now)
 
@@ -123,6 +123,7 @@ def _post(
             "proposals": [facts[p.id] | _vote(motions[p.id]) for p in rows],
         },
         supersedes=_before(rows),
+        simplified=rows[0].simplified,
     )
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from functools import partial
 
@@ -13,12 +13,15 @@ from micro_projects.deliberation.discussion import council_actions, desk_queries
 from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.deliberation.discussion.comments import queries as comment_queries
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
+from micro_projects.deliberation.discussion.opinions import review_actions
 from micro_projects.deliberation.discussion.photos import queries as photo_queries
 from micro_projects.deliberation.discussion.questions import queries as question_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.conditions.rules import Standing
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 
@@ -41,8 +44,27 @@ def agenda_due(place_id: int, now: datetime, only: int | None = None) -> list[Ag
 
     `only` limits the result to one proposal id. Cycles whose vote has been counted are skipped.
     """
+    return _draft_motions(opinion_queries.before_council(place_id, only), {})
+
+
+def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaDue]:
+    """Return the motions to advance those proposals on notice that were assessed at screening."""
+    ids = [p.id for p in earliest]
+    opinions, versions = opinion_queries.in_force(ids), proposals.versions(ids)
+    ready = [
+        opinion_queries.Due(p, proposals.cycle_of(p), assessed, versions[p.id].text_hash)
+        for p in earliest
+        if p.id in opinions and (assessed := opinions[p.id].assessed)
+    ]
+    return _draft_motions(ready, earliest)
+
+
+def _draft_motions(
+    assessed: Sequence[opinion_queries.Due], earliest: Mapping[Proposal, datetime | None]
+) -> list[AgendaDue]:
+    """Build the motion to advance each assessed proposal whose price is within its cap."""
     items = []
-    for due in opinion_queries.before_council(place_id, only):
+    for due in assessed:
         p = due.proposal
         cap = due.cycle.pack.cap(p.kind)
         if rules.blocked(p.version, due.assessed, cap, owed=False):
@@ -50,12 +72,10 @@ def agenda_due(place_id: int, now: datetime, only: int | None = None) -> list[Ag
         facts = {"code": p.code, "title": p.title, "version": p.version}
         words = TEXT if due.assessed.price is not None else TEXT_WITHOUT_PRICE
         priced = {"price": due.assessed.price} if due.assessed.price is not None else {}
-        text = build_message(
-            BY_COUNCIL[words] if due.cycle.pack.resolve_by == "council" else words, **facts, **priced
-        )
-        items.append(
-            AgendaDue(p.ref, p.code, build_message(TITLE, code=p.code, title=p.title), text, due.text_hash)
-        )
+        by_council = due.cycle.pack.for_procedure(p.simplified).resolve_by == "council"
+        title = build_message(TITLE, code=p.code, title=p.title)
+        text = build_message(BY_COUNCIL[words] if by_council else words, **facts, **priced)
+        items.append(AgendaDue(p.ref, p.code, title, text, due.text_hash, earliest=earliest.get(p)))
     return items
 
 
@@ -81,6 +101,8 @@ BINDINGS = (
     cycle_hooks.list_due_motions.bind("proposal.advance", agenda_due),
     cycle_hooks.list_due_motions_for_subject.bind("proposal.advance", agenda_due),
     cycle_hooks.apply_motion_decision.bind("proposal.advance", motion_decided),
+    proposal_hooks.draft_upcoming_motions.bind("proposal.advance", draft_upcoming),
+    proposal_hooks.assess_screened_proposal.bind(review_actions.assess_screened),
     proposal_hooks.get_deliberation_facts.bind(council_actions.disclosed_facts),
     conduct_hooks.get_contributions.bind("comment", comment_queries.said),
     conduct_hooks.list_contribution_versions.bind("comment", comment_queries.editions),

@@ -170,6 +170,7 @@ LABELS = voting_labels.LABELS | {
     "letter_box": N_("意见箱已核对"),
     "level": N_("第几级"),
     "likelihood": N_("可能（0 不涉及，1 到 3）"),
+    "simplified": N_("简易程序"),
     "limit": N_("每项金额上限"),
     "location": N_("地点"),
     "log": N_("日志"),

@@ -48,15 +48,18 @@ def post_notice(
     supersedes: Notice | None = None,
     attachments: Mapping[str, tuple[str, bytes]] | None = None,
     reason_code: str | None = None,
+    simplified: bool = False,
 ) -> Notice:
     """Publish a notice (公示) of `kind` about `subjects`, start its period and return it.
 
     `owner` is the cycle (C1, D1–D3) or project (E notices) it is filed under. The code is `<owner>-<kind>`, with
     `.2`, `.3` and so on for later ones. The period comes from the cycle rules; a kind without one holds nothing
-    back.
+    back. A `simplified` notice has the period of the simplified procedure.
     """
     assert owner.cycle_id is not None
-    days = cycles.by_id(owner.cycle_id).pack.notice_days.get(kind)
+    days = cycles.by_id(owner.cycle_id).pack.for_procedure(simplified).notice_days.get(kind)
+    if simplified:
+        facts = {**facts, "simplified": True}
     calendar = places.calendar()
     period = calendar_rules.notice_period(now, days, calendar) if days else None
     number = queries.next_number(owner.code, kind)
@@ -76,6 +79,7 @@ def post_notice(
         supersedes=_back(supersedes),
     )
     notice = _notice(owner, kind, number, code, entry, calendar.version, period)
+    notice.simplified = simplified
     db.session.add(notice)
     db.session.flush()
     bulk.insert_rows(

@@ -40,6 +40,8 @@ def sentence(entry: LogEntry) -> str:
 def title(notice: Notice) -> str:
     """Return a notice's translated title: its kind, sequence number and year or owner code."""
     name = str(_(KINDS[notice.kind].name))
+    if notice.simplified:
+        name = str(_("%(kind)s（简易程序）", kind=name))
     if notice.number > 1:
         name = str(_("%(kind)s（第%(n)d次）", kind=name, n=notice.number))
     place, _dash, year = notice.owner_code.rpartition("-")

@@ -100,7 +100,9 @@ def posted_again(by: Actor, notice: Notice, since: datetime, now: datetime) -> N
 
 def _measure(notice: Notice) -> tuple[Calendar, int]:
     """Return the calendar that a notice uses and the length of its period in working days."""
-    days = cycles.by_id(notice.cycle_id).pack.notice_days.get(notice.kind) or 1
+    days = (
+        cycles.by_id(notice.cycle_id).pack.for_procedure(notice.simplified).notice_days.get(notice.kind) or 1
+    )
     return places.edition(notice.calendar_version), days
 
 

@@ -133,14 +133,14 @@ def _period(one: Notice) -> Data:
     """Return the print data for a notice's deadline, its length and its legal basis."""
     assert one.ends_at is not None
     pack = cycles.by_id(one.cycle_id).pack
-    days = pack.notice_days[one.kind]
+    days = pack.for_procedure(one.simplified).notice_days[one.kind]
     count = ngettext(
         "%(at)s公布，公示 %(num)s 个工作日，公布当天不算。",
         "%(at)s公布，公示 %(num)s 个工作日，公布当天不算。",
         days,
         at=moment(one.posted_at),
     )
-    ground = pack_table.notice_ground(pack, one.kind)
+    ground = pack_table.notice_ground(pack, one.kind, simplified=one.simplified)
     return {
         "last": last_minute(one.ends_at),
         "count": str(count),

@@ -20,7 +20,15 @@ from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.year.queries import find_available
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.conditions import payable
-from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, waiting
+from micro_projects.execution.project import (
+    award_queries,
+    parties,
+    procedure_actions,
+    queries,
+    refusals,
+    rules,
+    waiting,
+)
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
 from micro_projects.execution.project.machine import LAPSES, VARIATION
@@ -327,6 +335,7 @@ def _take_effect(by: Actor, project: Project, variation: Variation, now: datetim
         funds.vary(by, project.subject, variation.amount, words, _facts(variation), now)
     else:
         disclose(project, "variation", words, now, _facts(variation))
+    procedure_actions.apply_limit(by, project.id, now)
 
 
 def _rescope(project: Project, variation: Variation, now: datetime) -> None:

@@ -267,6 +267,8 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
     text, round_ = VOIDED_IN_PART if kept else VOIDED, db.session.get(Round, subject.id)
     text = WITHOUT_VOTE[text] if round_ and round_.without_vote else text
     words = build_message(text, amount=amount, kept=kept) if kept else build_message(text, amount=amount)
+    if round_ and round_.state == "adopted":  # the other procedure's round follows it
+        words = build_message(REST, amount=amount)
     post(by, "release", subject, [("reserved", "pool", amount)], words, now)
 
 

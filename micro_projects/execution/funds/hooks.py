@@ -32,9 +32,9 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 
 def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
-    """Reserve a frozen round's budget (X1), first releasing unclaimed money left from a voided round."""
-    for void in rounds.of_cycle(round_.subject.cycle_id)[-2:-1]:
-        actions.release_voided(by, void.subject, now)
+    """Reserve a frozen round's budget (X1), first releasing unclaimed money left from the round before."""
+    for before in rounds.of_cycle(round_.subject.cycle_id)[-2:-1]:
+        actions.release_voided(by, before.subject, now)
     actions.reserve(by, round_.subject, round_.budget, now, by_council=round_.resolve_by == "council")
 
 
@@ -47,7 +47,9 @@ def round_voiding(round_: Any, by: Actor, now: datetime) -> None:
 
 def round_voided(round_: Any, by: Actor, now: datetime) -> None:
     """Return a voided round's budget to the pool (P12)."""
-    actions.release_voided(by, round_.subject, now)
+    # After a late objection, the reserved money may already belong to the other procedure's round.
+    if rounds.of_cycle(round_.subject.cycle_id)[-1].id == round_.id:
+        actions.release_voided(by, round_.subject, now)
 
 
 def cycle_unfinished(cycle_id: int) -> bool:

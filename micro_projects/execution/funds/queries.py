@@ -358,6 +358,7 @@ def promised(cycle_id: int) -> Money:
         select(Round.budget, Round.overshoot, Round.state)
         .join(SubjectRow, SubjectRow.id == Round.id)
         .where(SubjectRow.cycle_id == cycle_id, Round.resolve_by == "residents", Round.state != "void")
+        .where(~Round.simplified)
     )
     row = db.session.execute(allowed).first()
     if row is None:

@@ -53,6 +53,7 @@ def post(
         facts={**facts, "correction": own_parts.mark_user_text(answer)} if answer else facts,
         supersedes=corrects,
         reason_code="fact" if corrects else None,
+        simplified=project.simplified and kind in ("E1", "E3"),
     )
 
 

@@ -71,8 +71,13 @@ def _left_off(read: ProposalPage) -> Sentence:
 def defer_left(cycle_id: int, now: datetime) -> None:
     """Defer the cycle's proposals that missed the vote, once its result is final, and notify their authors."""
     left = queries.of_cycle(cycle_id, ("deliberating", "advanced"))
-    told = left and due_queries.is_counted(cycle_id) and due_queries.has_result(cycle_id)
-    if told and not notices.in_doubt(cycle_id, "D3", now) and not _runs_longer(cycle_id, now):
+    decided = {
+        simplified
+        for simplified in {one.simplified for one in left}
+        if due_queries.is_counted(cycle_id, simplified) and due_queries.has_result(cycle_id, simplified)
+    }
+    left = [one for one in left if one.simplified in decided]
+    if left and not notices.in_doubt(cycle_id, "D3", now) and not _runs_longer(cycle_id, now):
         with batch_notifications():
             take_each(left, "defer", by=CLOCK_ACTOR, at=now, counted=True)
             for proposal in left:

@@ -45,7 +45,11 @@ D1_TEXT = N_(
     "提议公开：%(year)d年度共收到%(submitted)d件提案，其中%(passed)d件通过初审，公示期满后进入商议。"
     "公示期内，对通过初审的任何一件或对程序，都可以提出异议。"
 )
+D1_SIMPLIFIED = N_(
+    "提议公开：通过初审的提案中有%(passed)d件走简易程序，公示期满后进入商议。公示期内，对其中任何一件或对程序，都可以提出异议。"
+)
 SUPPLEMENT = {
+    "outgrown": N_("补充公示：提案%(code)s《%(title)s》超过简易程序限额，按一般程序重新公示。"),
     "readmitted": N_("补充公示：提案%(code)s《%(title)s》申诉成立，恢复为通过初审，公示期满后进入商议。"),
     "fact": N_("补充公示：提案%(code)s《%(title)s》的公示内容有误，现予更正，公示期重新计算。"),
     "substance": N_("补充公示：提案%(code)s《%(title)s》因异议成立，文本已修改为第%(version)d版。"),
@@ -60,7 +64,7 @@ SUPPLEMENT_OF_SEVERAL = {
 def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
     """Post and return the notice listing every submitted proposal with its screening outcome (D1, P5).
 
-    Eligible ones wait for it to end.
+    Eligible ones wait for it to end. If both procedures are in use, the simplified ones get a second, shorter notice.
     """
     permit(by, "proposal.disclose", cycle.place_id, cycle.path)
     require(queries.first_notice(cycle.id, "D1") is None, WRONG_STATE)
@@ -70,15 +74,32 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
     versions = queries.versions([p.id for p in every])
     screenings = page_queries.screenings([p.id for p in every])
     withheld = withheld_words(cycle.place_id)
-    return post_notice(
+    facts = {p: _facts(p, versions[p.id], screenings.get(p.id), withheld) for p in every}
+    # The first notice is also the time to appeal, so a rejected large proposal keeps the standard period.
+    all_small = {p.simplified for p in every if p.state in ("screened_in", "screened_out")} == {True}
+    separate = [] if all_small else [p for p in passed if p.simplified]
+    notice = post_notice(
         by,
         "D1",
         cycle.subject,
-        [p.ref for p in passed],
+        [p.ref for p in passed if p not in separate],
         build_message(D1_TEXT, year=cycle.year, submitted=len(every), passed=len(passed)),
         now,
-        facts={"proposals": [_facts(p, versions[p.id], screenings.get(p.id), withheld) for p in every]},
+        facts={"proposals": [facts[p] for p in every if p not in separate]},
+        simplified=all_small,
     )
+    if separate:
+        post_notice(
+            by,
+            "D1",
+            cycle.subject,
+            [p.ref for p in separate],
+            build_message(D1_SIMPLIFIED, passed=len(separate)),
+            now,
+            facts={"proposals": [facts[p] for p in separate]},
+            simplified=True,
+        )
+    return notice
 
 
 def _facts(
@@ -151,6 +172,7 @@ def _supplements(
             },
             supersedes=before or queries.first_notice(cycle.id, kind),
             reason_code=why,
+            simplified=all(one.simplified for one in some),
         )
         posted.append(notice)
     return posted
@@ -191,7 +213,7 @@ def _in_force(ids: Sequence[int]) -> Select[int, int, bytes]:
 
 def may_begin(proposal: Proposal, now: datetime) -> bool:
     """Return whether a proposal can enter deliberation: it passed screening, its public notice (D1) has ended, no
-    new text is owed and the phase has started.
+    new text is owed and, under the standard procedure, the phase has started.
     """
     assert proposal.cycle_id is not None
     newest = notices.newest(proposal.id, "D1")
@@ -200,7 +222,7 @@ def may_begin(proposal: Proposal, now: datetime) -> bool:
         and newest is not None
         and newest[1].released_at is not None
         and not queries.rerun_pending(proposal.id)
-        and page_queries.phase_start(proposal.cycle_id, "deliberating") <= now
+        and (proposal.simplified or page_queries.phase_start(proposal.cycle_id, "deliberating") <= now)
     )
 
 
@@ -211,7 +233,7 @@ def begin(by: Actor, proposal: Proposal, now: datetime) -> None:
     require(not queries.rerun_pending(proposal.id), rules.RERUN_PENDING)
     require(may_begin(proposal, now), WRONG_STATE)
     transition_proposal(proposal, "begin", by=by, at=now)
-    counted = due_queries.is_counted(queries.cycle_of(proposal).id)
+    counted = due_queries.is_counted(queries.cycle_of(proposal).id, proposal.simplified)
     if counted:  # no council session can take it up any more
         transition_proposal(proposal, "defer", by=by, at=now, counted=True)
     else:
@@ -283,9 +305,11 @@ def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Act
 def _staying(proposals: Sequence[Proposal]) -> list[Proposal]:
     """Return the deferred proposals that stay deferred: all once the vote is counted, otherwise those carried over."""
     deferred = _in(proposals, "deferred")
-    if deferred and not due_queries.is_counted(queries.cycle_of(deferred[0]).id):
-        return [one for one in deferred if queries.carried_to(one.id)]
-    return deferred
+    counted = {
+        simplified: due_queries.is_counted(queries.cycle_of(deferred[0]).id, simplified)
+        for simplified in {one.simplified for one in deferred}
+    }
+    return [one for one in deferred if counted[one.simplified] or queries.carried_to(one.id)]
 
 
 def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime) -> None:

@@ -293,7 +293,7 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             select(func.max(CalendarVersion.id)).scalar_subquery(),
             ~apart_from(judge_id) if judged else false(),
             case((Proposal.state.in_(("screened_in", "deliberating", "refused")), lost_days.newest())),
-            case((Proposal.state == "deferred", round_over(Cycle.id))),
+            case((Proposal.state == "deferred", round_over(Cycle.id, Proposal.simplified))),
             case((Proposal.state == "deferred", carry_until(named.place_id, Cycle.year, Cycle.batch))),
             case((Proposal.state == "deferred", deferral_queries.newest(JournalEntry.facts))),
             case((Proposal.state == "refused", asking_limit())),

@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from sqlalchemy import select
+
+from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.pack import Pack
+from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 
 UNSCREENED = ("draft", "pooled", "submitted", "seconded")
@@ -11,3 +15,18 @@ UNSCREENED = ("draft", "pooled", "submitted", "seconded")
 def is_simplified(proposal: Proposal, pack: Pack) -> bool:
     """Return whether a proposal follows the simplified procedure or, before screening, would by its estimate."""
     return pack.is_small(proposal.estimate) if proposal.state in UNSCREENED else proposal.simplified
+
+
+def load_states(cycle_id: int) -> dict[bool, set[str]]:
+    """Return the states of a cycle's submitted proposals, by whether they are simplified. False is always a key."""
+    query = (
+        select(Proposal.simplified, Proposal.state)
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .where(
+            SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "proposal", Proposal.submitted_at.is_not(None)
+        )
+    )
+    states: dict[bool, set[str]] = {False: set()}
+    for simplified, state in db.session.execute(query.distinct()):
+        states.setdefault(simplified, set()).add(state)
+    return states

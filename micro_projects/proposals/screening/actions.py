@@ -78,6 +78,7 @@ def screen(
     if passed:
         require_within_cap(cycle, proposal)
     row = queries.screening(proposal.id) or _new(proposal)
+    proposal.simplified = cycle.pack.is_small(proposal.estimate)
     row.decided_by, row.decided_at, row.passed = by.id, now, passed
     row.ground, row.reason = (None if passed else ground), reason
     db.session.flush()

@@ -20,6 +20,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.db import bulk
+from micro_projects.deliberation.council.sessions import queries as sessions
 from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure.log.disclosing import disclose, disclose_about
 from micro_projects.extensions import db
@@ -54,20 +55,28 @@ NO_MONEY = N_("%(round)s作废以后，年度资金中已经没有钱，不再�
 TOO_LITTLE = N_(
     "%(round)s作废以后，年度资金中还剩%(left)s，不够办任何一件，不再重新表决；还在等表决的提案本年度办不了。"
 )
+BEFORE_SESSION = timedelta(minutes=10)
+"""How long before the session that decides it the list is frozen without the simplified proposals that are not ready."""
 
 
 def must_freeze_at(cycle: Cycle, candidates: Sequence[Candidate]) -> datetime | None:
     """Return when the ballot is finalised (frozen) even if some proposals are not ready; None if none is ready.
 
     This is the cycle's `freeze_days` working days after the earliest deliberation notice (D2) of a ready proposal,
-    and no later than the deadline for repeating a void round if proposals returned from one.
+    and no later than the deadline for repeating a void round if proposals returned from one. A session
+    already called to decide simplified proposals does not wait either.
     """
     posted = [c.standing.d2_at for c in candidates if c.standing.ready and c.standing.d2_at]
     if not posted:
         return None
     until = places.due_after(min(posted), cycle.pack.freeze_days)
+    simplified = candidates[0].proposal.simplified
+    agenda = sessions.live_items(cycle.place_id) if simplified else {}
+    for candidate in candidates:
+        if called := agenda.get(("proposal.resolve", candidate.proposal.id)):
+            until = min(until, called[1] - BEFORE_SESSION)
     if any(c.standing.state == "on_ballot" for c in candidates):
-        for void in queries.of_cycle(cycle.id)[-1:]:
+        for void in queries.list_by_procedure(cycle.id, simplified)[-1:]:
             until = min(until, rules.repeat_by(void.state_since, ZONE))
     return until
 
@@ -84,14 +93,15 @@ def waits_after_void(void: Round, now: datetime) -> bool:
     return (until is not None and now < until) or freezing_queries.review_until(void, now) is not None
 
 
-def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
+def leave_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool = False) -> None:
     """End the ready proposals when the money left after a void round can fund none, so that no pointless vote is
     held.
 
     Publishes that the round is not repeated. Raises `Refused` if that is not yet the case.
     """
     permit(by, "round.freeze", cycle.place_id, cycle.path)
-    candidates, held = freezing_queries.candidates([cycle.id])[cycle.id], queries.of_cycle(cycle.id)
+    candidates = freezing_queries.candidates([cycle.id], simplified)[cycle.id]
+    held = queries.list_by_procedure(cycle.id, simplified)
     require(may_freeze(cycle, candidates, now) and held and held[-1].state == "void", rules.NOT_ROUND_YET)
     require(
         not waits_after_void(held[-1], now) and freezing_queries.lacks_money(held[-1]), rules.NOT_ROUND_YET
@@ -115,14 +125,16 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime) -> None:
     telling.not_repeated(held[-1], now)
 
 
-def leave_excluded(by: Actor, cycle: Cycle, now: datetime) -> None:
+def leave_excluded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool = False) -> None:
     """End proposals that an earlier release returned to the ballot although their exclusive group already has a
     winner.
 
     This applies even if no further round follows.
     """
     permit(by, "round.freeze", cycle.place_id, cycle.path)
-    out = [c for c in freezing_queries.candidates([cycle.id])[cycle.id] if c.standing.back_in_vain]
+    out = [
+        c for c in freezing_queries.candidates([cycle.id], simplified)[cycle.id] if c.standing.back_in_vain
+    ]
     require(out and not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
     _leave_off(by, out, now)
 
@@ -140,26 +152,31 @@ def waited_out(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> 
     return [c for c, posted in let_go if posted and add_working_days(posted, days, calendar) <= now]
 
 
-def leave_unready(by: Actor, cycle: Cycle, now: datetime) -> None:
+def leave_unready(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool = False) -> None:
     """After a void round, defer the proposals that did not become ready in time, as freezing would (invariant 14)."""
     permit(by, "round.freeze", cycle.place_id, cycle.path)
-    out = waited_out(cycle, freezing_queries.candidates([cycle.id])[cycle.id], now)
-    held = queries.of_cycle(cycle.id)
+    out = waited_out(cycle, freezing_queries.candidates([cycle.id], simplified)[cycle.id], now)
+    held = queries.list_by_procedure(cycle.id, simplified)
     require(out and held and held[-1].state == "void", rules.NOT_ROUND_YET)
     _leave_off(by, out, now, no_list=True)
 
 
-def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | None = None) -> Round:
+def freeze(
+    by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | None = None, *, simplified: bool = False
+) -> Round:
     """Create and publish the cycle's next round with every ready proposal on the ballot, deferring the rest (P10).
 
-    `ahead` is the roll as `enrolment.read` loaded it before the transaction.
+    `ahead` is the roll as `enrolment.read` loaded it before the transaction. Each procedure has its own round, and they
+    take place one after the other.
     """
     permit(by, "round.freeze", cycle.place_id, cycle.path)
-    candidates = freezing_queries.candidates([cycle.id])[cycle.id]
+    candidates = freezing_queries.candidates([cycle.id], simplified)[cycle.id]
     require(may_freeze(cycle, candidates, now), rules.NOT_ROUND_YET)
     number = queries.next_number(cycle.place_id, cycle.id)
     require(number == 1 or not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
-    for void in queries.of_cycle(cycle.id)[-1:] if number > 1 else ():
+    require(number == 1 or not freezing_queries.awaits_approval(cycle.id), rules.NOT_ROUND_YET)
+    for void in queries.list_by_procedure(cycle.id, simplified)[-1:] if number > 1 else ():
+        require(void.state == "void", rules.NOT_ROUND_YET)
         require(not (waits_after_void(void, now) or freezing_queries.lacks_money(void)), rules.NOT_ROUND_YET)
     ready = [c.proposal for c in candidates if c.standing.ready]
     # Must precede any audit entry written by this transaction.
@@ -175,7 +192,7 @@ def freeze(by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | Non
         _line(subject.id, at, p, versions[p.id], marks.get(p.id, ""), opined.get(p.id))
         for at, p in enumerate(ready, start=1)
     ]
-    round_ = _round(cycle, subject, number, lines, roll.voters, now)
+    round_ = _round(cycle, subject, number, lines, roll.voters, now, simplified)
     db.session.add(round_)
     db.session.flush()
     _keep(lines)
@@ -262,13 +279,20 @@ def _keep(lines: Sequence[RoundProject]) -> None:
 
 
 def _round(
-    cycle: Cycle, subject: SubjectRow, number: int, lines: Sequence[RoundProject], voters: int, now: datetime
+    cycle: Cycle,
+    subject: SubjectRow,
+    number: int,
+    lines: Sequence[RoundProject],
+    voters: int,
+    now: datetime,
+    simplified: bool,
 ) -> Round:
     """Build the `Round` row with its frozen terms and their hash, creating the ballot key if residents vote."""
-    pack = cycle.pack
-    opens = rules.opening(cycles.phases(cycle.id)["voting"].starts_at, now, places.calendar().zone)
+    pack = cycle.pack.for_procedure(simplified)
+    earliest = now if simplified else cycles.phases(cycle.id)["voting"].starts_at
+    opens = rules.opening(earliest, now, places.calendar().zone)
     closes = opens + timedelta(days=pack.round_days)
-    facts = frozen(cycle, subject, lines, voters) | {
+    facts = frozen(cycle, subject, lines, voters, simplified=simplified) | {
         "opens_at": opens.isoformat(),
         "closes_at": closes.isoformat(),
         "frozen_at": now.isoformat(),
@@ -307,6 +331,7 @@ def _round(
         invalid=0,
         opens_at=opens,
         closes_at=closes,
+        simplified=simplified,
         resolve_by=pack.resolve_by,
         frozen_hash=frozen_hash,
         frozen_json=frozen_json.decode(),

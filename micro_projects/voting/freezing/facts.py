@@ -22,14 +22,22 @@ NUMBER_SOURCE = N_("抽签名单公布后第一期中国福利彩票3D开奖号�
 
 
 def frozen(
-    cycle: Cycle, subject: SubjectRow, lines: Sequence[RoundProject], roll_size: int | None = None
+    cycle: Cycle,
+    subject: SubjectRow,
+    lines: Sequence[RoundProject],
+    roll_size: int | None = None,
+    *,
+    simplified: bool = False,
 ) -> dict[str, Any]:
     """Return the round's frozen terms, except its dates, as published.
 
     Pass `roll_size` if voters are already counted.
     """
-    pack, budget = cycle.pack, budget_of(cycle)
+    pack, budget = cycle.pack.for_procedure(simplified), budget_of(cycle)
+    if simplified and pack.resolve_by == "council":  # leave the rest to other batches
+        budget = min(budget, Money.sum(line.cost for line in lines))
     return {
+        **({"simplified": True} if simplified else {}),
         "round": subject.code,
         "projects": [
             {
@@ -48,7 +56,7 @@ def frozen(
         "least_floor": pack.min_score_floor,
         "least_share": pack.min_score_share,
         "add_step": pack.add_step,
-        "overshoot": _allowance(cycle, budget),
+        "overshoot": 0 if simplified else _allowance(cycle, budget),
         "ties": ["cost", "lot"],
         "number_source": NUMBER_SOURCE,
         "unit": pack.unit,

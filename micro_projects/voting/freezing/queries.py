@@ -22,6 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.due_queries import told
+from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
 from micro_projects.voting.freezing.facts import most_for_one
 from micro_projects.voting.groups.queries import place_taken
@@ -47,14 +48,19 @@ class CycleDue(NamedTuple):
     number: int
 
 
-def without_round(before: datetime) -> Sequence[CycleDue]:
+def without_round(before: datetime, simplified: bool = False) -> Sequence[CycleDue]:
     """Return the open cycles whose voting phase starts by `before` and that have no running or adopted round."""
-    return [CycleDue(row[0], row[1], row[2] + 1) for row in db.session.execute(select_without_round(before))]
+    return [
+        CycleDue(row[0], row[1], row[2] + 1)
+        for row in db.session.execute(select_without_round(before, simplified))
+    ]
 
 
-def select_without_round(before: Moment) -> Select[int, datetime, int]:
+def select_without_round(before: Moment, simplified: bool = False) -> Select[int, datetime, int]:
     """Build the query for open cycles whose voting phase starts by `before` and that have no running or adopted
     round: (cycle id, start of voting, number of rounds so far).
+
+    An adopted round of the other procedure does not count, and `simplified` proposals do not wait for the phase.
     """
     taken = (
         select(func.count())
@@ -63,13 +69,23 @@ def select_without_round(before: Moment) -> Select[int, datetime, int]:
         .where(SubjectRow.cycle_id == Phase.cycle_id, SubjectRow.kind == Round.KIND)
         .correlate(Phase)
     )
-    busy = any_of(taken.where(Round.state.in_((*RUNNING, "adopted"))))
+    busy = any_of(
+        taken.where(Round.state.in_(RUNNING) | and_(Round.state == "adopted", Round.simplified == simplified))
+    )
+    with_small = select(SubjectRow.cycle_id).join(Proposal, Proposal.id == SubjectRow.id)
+    with_small = with_small.where(Proposal.state.in_(("advanced", "on_ballot")), Proposal.simplified)
+    started = Cycle.id.in_(with_small) if simplified else Phase.starts_at <= before
     return (
         select(Cycle.id, Phase.starts_at, taken.scalar_subquery())
         .join(Phase, and_(Phase.cycle_id == Cycle.id, Phase.name == "voting"))
-        .where(Cycle.state == "open", Phase.starts_at <= before, ~busy)
+        .where(Cycle.state == "open", started, ~busy)
         .order_by(Cycle.id)
     )
+
+
+def awaits_approval(cycle_id: int) -> bool:
+    """Return whether winners of a round await approval. They hold the cycle's one reserved budget until then."""
+    return bool(proposals.of_cycle(cycle_id, ("selected",)))
 
 
 def roll_until(round_: Round) -> datetime | None:
@@ -91,14 +107,15 @@ def review_until(void: Round, now: datetime, states: Sequence[str] = UNDER_REVIE
     if until <= now or db.session.scalar(refused.limit(1)) is None:
         return None
     assert void.cycle_id is not None
-    waits = queries.of_cycle(void.cycle_id)[-1].id == void.id and lacks_money(void)
+    waits = queries.list_by_procedure(void.cycle_id, void.simplified)[-1].id == void.id and lacks_money(void)
     return until if waits else None
 
 
 def lacks_money(void: Round) -> bool:
     """Return whether the funds left after a void round cover none of the ready proposals; False if none is ready."""
     assert void.cycle_id is not None
-    ready = [c.proposal.id for c in candidates([void.cycle_id]).get(void.cycle_id, ()) if c.standing.ready]
+    found = candidates([void.cycle_id], void.simplified)[void.cycle_id]
+    ready = [c.proposal.id for c in found if c.standing.ready]
     if not ready:
         return False
     most, opined = most_for_one(db.session.get_one(Cycle, void.cycle_id)), opinions.in_force(ready)
@@ -122,9 +139,9 @@ class Candidate(NamedTuple):
     standing: Standing
 
 
-def candidates(cycle_ids: Sequence[int]) -> dict[int, list[Candidate]]:
-    """Return the ballot candidates by cycle id, sorted by code, in a fixed number of queries."""
-    rows = _with_d2(cycle_ids)
+def candidates(cycle_ids: Sequence[int], simplified: bool = False) -> dict[int, list[Candidate]]:
+    """Return one procedure's ballot candidates by cycle id, sorted by code, in a fixed number of queries."""
+    rows = [row for row in _with_d2(cycle_ids) if row[0].simplified == simplified]
     ids = [proposal.id for proposal, *_ in rows]
     conditions = condition_queries.load_conditions(proposal for proposal, *_ in rows)
     same = _same_text(ids)

@@ -105,4 +105,5 @@ def is_frozen(cycle_id: int) -> bool:
     """Return whether the cycle has a running or adopted round, which locks its exclusive groups."""
     query = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(SubjectRow.cycle_id == cycle_id, Round.state != "void")
+    query = query.where(~Round.simplified | (Round.state != "adopted"))  # the standard round is still to come
     return db.session.scalar(query.limit(1)) is not None

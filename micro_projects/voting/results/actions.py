@@ -257,7 +257,7 @@ def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> N
         _end(by, waiting, now)
         disclose_not_voted_again(waiting, now)
         assert waiting[0].cycle_id is not None
-        last = queries.of_cycle(waiting[0].cycle_id)[-1]
+        last = queries.list_by_procedure(waiting[0].cycle_id, waiting[0].simplified)[-1]
         if last.state == "void" and all(one.state != "on_ballot" for one in queries.proposals_of(last.id)):
             words = build_message(NONE_LEFT, round=last.code)
             disclose_about(last, rules.NOT_REPEATED, words, at=now, facts={"round": last.code})
@@ -327,6 +327,7 @@ def post_result(
         attachments=round_files.attachments(round_) if attachments is None else attachments,
         supersedes=supersedes,
         reason_code=reason_code,
+        simplified=round_.simplified,
     )
 
 

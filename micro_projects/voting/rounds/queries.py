@@ -125,6 +125,16 @@ def of_cycle(cycle_id: int) -> Sequence[Round]:
     return db.session.scalars(*_select_of_cycle(cycle_id)).all()
 
 
+def list_by_procedure(cycle_id: int, simplified: bool) -> list[Round]:
+    """Return a cycle's simplified or standard rounds, oldest first."""
+    return [one for one in of_cycle(cycle_id) if one.simplified == simplified]
+
+
+def select_simplified(round_id: SQLColumnExpression[int]) -> SQLColumnExpression[bool]:
+    """Return the SQL expression for whether a round belongs to the simplified procedure."""
+    return select(Round.simplified).where(Round.id == round_id).correlate_except(Round).scalar_subquery()
+
+
 @built_once
 def _select_of_cycle(cycle_id: int) -> Select[Round]:
     """Build the query for a cycle's rounds in order."""

@@ -35,6 +35,7 @@ class Sentence:
 
 
 @unpacks_until("text_hash")
+@unpacks_until("until")
 class AgendaDue(NamedTuple):
     """An item awaiting a council motion: its subject, motion code, title and motion text."""
 
@@ -46,6 +47,8 @@ class AgendaDue(NamedTuple):
     """SHA-256 of the underlying document: a proposal's text, the cycle rules or a round's frozen data."""
     until: datetime | None = None
     """The council's deadline, if the procedure sets one."""
+    earliest: datetime | None = None
+    """When the notice before the motion can clear; set only if the motion is not due yet."""
 
 
 def build_message(msgid: str, **facts: Any) -> Sentence:

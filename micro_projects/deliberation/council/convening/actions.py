@@ -21,6 +21,7 @@ from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
 from micro_projects.deliberation.council.committee.queries import Committee
 from micro_projects.deliberation.council.convening import rules as convening_rules
+from micro_projects.deliberation.council.convening import upcoming
 from micro_projects.deliberation.council.live import now as live
 from micro_projects.deliberation.council.live.now import in_session
 from micro_projects.deliberation.council.observers import queries as observer_queries
@@ -58,14 +59,22 @@ class DueMotion(NamedTuple):
         """The identifier of this entry in form fields."""
         return convening_rules.key_of(self.purpose, self.due.code)
 
+    def is_ready_by(self, starts_at: datetime) -> bool:
+        """Return whether any notice that the motion waits for can have cleared by `starts_at`."""
+        return self.due.earliest is None or self.due.earliest <= starts_at
+
 
 def undecided(place_id: int, now: datetime) -> list[DueMotion]:
-    """Return everything in a community that awaits a council decision, collected from all packages by hook."""
-    return [
+    """Return everything in a community that awaits a council decision, collected from all packages by hook.
+
+    Includes the motions of the simplified procedure that only wait for a notice.
+    """
+    due_now = [
         DueMotion(purpose, due)
         for purpose in cycle_hooks.list_due_motions.kinds()
         for due in cycle_hooks.list_due_motions(purpose, place_id, now)
     ]
+    return due_now + [DueMotion(*one) for one in upcoming.list_upcoming_motions(place_id)]
 
 
 def due_motions(place_id: int, now: datetime) -> list[DueMotion]:
@@ -108,6 +117,9 @@ def convene(
     )
     due, out = _chosen(waiting(place.id, board, now), order or {}, left_out or {})
     wanted = [r.topic_told for r in required] + [t for t in topics if t]
+    too_early = [d.due.earliest for d in due if d.due.earliest and not d.is_ready_by(starts_at)]
+    due = [d for d in due if d.is_ready_by(starts_at)]
+    require(due or wanted or not too_early, upcoming.BEFORE_NOTICE, earliest=min(too_early, default=None))
     require(due or wanted, refusals.EMPTY_AGENDA)
     session = _new_session(
         by,

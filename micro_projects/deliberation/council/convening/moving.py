@@ -10,6 +10,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.apologies import actions as apology_actions
 from micro_projects.deliberation.council.committee import limits as committee_limits
+from micro_projects.deliberation.council.convening import upcoming
 from micro_projects.deliberation.council.convening.actions import (
     called_facts,
     concerned,
@@ -55,6 +56,10 @@ def move(
     if starts_at != session.starts_at:
         in_time = rules.called_in_time(now, starts_at, days)
         require(in_time, refusals.TOO_LATE_TO_CALL, days=days, earliest=days_ahead(now, days))
+        clears_at = upcoming.find_earliest_times(session.place_id)
+        for item in items_of(session):
+            earliest = clears_at.get((item.purpose, item.subject_id), starts_at)
+            require(earliest <= starts_at, upcoming.BEFORE_NOTICE, earliest=earliest)
         committee_limits.require_runs(session, starts_at.astimezone(ZONE).date())
         apology_actions.drop(session)
     session.starts_at, session.venue, session.online = starts_at, venue, online

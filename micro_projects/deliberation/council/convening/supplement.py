@@ -13,6 +13,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import notifications, refusals
+from micro_projects.deliberation.council.convening import upcoming
 from micro_projects.deliberation.council.convening.actions import (
     DueMotion,
     add_items,
@@ -58,6 +59,8 @@ def supplement(
     require(may_add(session, now), refusals.TOO_LATE_TO_SUPPLEMENT, days=pack.convene_days)
     wanted = set(keys)
     due: list[DueMotion] = [d for d in due_motions(session.place_id, now) if d.key in wanted]
+    for one in due:
+        require(one.is_ready_by(session.starts_at), upcoming.BEFORE_NOTICE, earliest=one.due.earliest)
     require(due or topics, refusals.NOTHING_TO_ADD)
     last = max(i.number for i in items_of(session))
     items = add_items(session, due, topics, now, after=last)
@@ -116,9 +119,11 @@ def papers(session: CouncilSession, now: datetime) -> list[Paper]:
 
 
 def _due_now(purposes: set[str], place_id: int, now: datetime) -> dict[str, list[AgendaDue]]:
-    """Return the motions currently due in a community, by purpose."""
+    """Return the motions that are due or upcoming in a community, by purpose."""
+    later = upcoming.list_upcoming_motions(place_id)
     return {
         purpose: cycle_hooks.list_due_motions(purpose, place_id, now)
+        + [due for kind, due in later if kind == purpose]
         for purpose in sorted(purposes)
         if cycle_hooks.list_due_motions.is_implemented(purpose)
     }

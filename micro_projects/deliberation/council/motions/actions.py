@@ -10,6 +10,7 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.council import refusals
+from micro_projects.deliberation.council.convening import upcoming
 from micro_projects.deliberation.council.live.now import in_session
 from micro_projects.deliberation.council.motions import vote_refusals, vote_rules
 from micro_projects.deliberation.council.motions.vote_leaving import lapse
@@ -24,7 +25,7 @@ from micro_projects.deliberation.council.sessions.wording import facts_of
 from micro_projects.disclosure.redactions.telling import WITHHELD
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.kernel.refusal import N_, Refused, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message, format_message
 
@@ -52,7 +53,9 @@ def open_item(by: Actor, session: CouncilSession, item: AgendaItem, now: datetim
     require(session.state == "open", refusals.NOT_OPEN)
     hall = halls.load_session_state(session)
     require(hall.current is None, refusals.OTHER_ITEM_OPEN)
-    require(papers_fresh(item, session.place_id, now), refusals.NOT_DUE_ANY_MORE)
+    if not papers_fresh(item, session.place_id, now):
+        early = (item.purpose, item.subject_id) in upcoming.find_earliest_times(session.place_id)
+        raise Refused(upcoming.NOT_READY if early else refusals.NOT_DUE_ANY_MORE)
     item.taken_with = None  # it may have dropped out of a joint vote
     journal.apply_transition(item, rules.ITEM, "open", by=by, at=now, session=session.code)
     recusal_actions.find_recusals(session, item, now)

@@ -21,6 +21,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.conditions import queries as condition_queries
+from micro_projects.proposals.proposal import procedure_actions
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import require_no_vote
@@ -96,6 +97,7 @@ def give_opinion(by: Actor, proposal: Proposal, given: Given, now: datetime) -> 
     )
     msgid = PRICED if row.kind == "price" else SAID[row.kind, row.favourable]
     _disclose(row, proposal, Sentence(msgid, _named(row, proposal)), now)
+    _apply_limit(by, proposal, now)
     return row
 
 
@@ -118,6 +120,7 @@ def commission_quotation(
     journal.write_audit_entry(by, "deliberation.quotation", proposal.ref, now, version=proposal.version)
     named = {**_named(row, proposal), "who": row.given_by}
     _disclose(row, proposal, Sentence(QUOTED, named), now)
+    _apply_limit(by, proposal, now)
     return row
 
 
@@ -156,6 +159,12 @@ def _require_in_time(by: Actor, proposal: Proposal, kind: str) -> None:
     require(not condition_queries.interested(proposal, by.id), proposal_rules.OWN_INTEREST)
     if kind != "legality":  # the motion being voted on states the price
         require_no_vote(proposal)
+
+
+def _apply_limit(by: Actor, proposal: Proposal, now: datetime) -> None:
+    """Check the cost at which an assessed proposal would go on the ballot against the simplified limit."""
+    if proposal.simplified and (assessed := opinion_queries.of(proposal).assessed):
+        procedure_actions.apply_limit(by, proposal, assessed.price or proposal.estimate, now)
 
 
 def _require_items(items: Sequence[Item]) -> None:

@@ -206,7 +206,9 @@ def _before_council(place_id: int, only: int | None, *, one: bool) -> Select[Pro
             ProposalVersion,
             (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),
         )
-        .where(SubjectRow.place_id == place_id, Cycle.state == "open", ~round_over(Cycle.id))
+        .where(
+            SubjectRow.place_id == place_id, Cycle.state == "open", ~round_over(Cycle.id, Proposal.simplified)
+        )
         .where(Proposal.state.in_(("deliberating", "deferred")), Proposal.id.not_in(owed))
         .where(~notices.holding("D1", Proposal.id))
         .where(~exists().where(aliased(Proposal).carried_from_id == Proposal.id))

@@ -11,10 +11,12 @@ from micro_projects.deliberation.discussion.opinions.actions import Given
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening.actions import screen
 
+PRICE_NEEDED = Refusal("price_needed", N_("核定价格要大于零。"), N_("按估算办的，请把价格留空。"), 422)
 LUMP_SUM = ("全部费用", "项")  # zh only
 """The name and unit of the single line of a price that is not itemised."""
 
@@ -33,11 +35,7 @@ class Review:
 
 
 def review_proposal(by: Actor, proposal: Proposal, review: Review, now: datetime) -> None:
-    """Screen a proposal and, if it passes and its price is within the simplified limit, publish its opinions.
-
-    Passing implies a favourable legality opinion, because the negative list excludes what is unlawful. The district,
-    standing in for an overdue officer, only screens.
-    """
+    """Screen a proposal and, if it passes, assess it."""
     screen(
         by,
         proposal,
@@ -48,14 +46,26 @@ def review_proposal(by: Actor, proposal: Proposal, review: Review, now: datetime
         kind=review.kind,
         estimate=review.price,
     )
-    if not review.passed:
-        return
-    price = proposal.estimate if review.price is None or not review.feasible else review.price
+    if review.passed:
+        assess_screened(by, proposal, review.price, review.feasible, review.reason, now)
+
+
+def assess_screened(
+    by: Actor, proposal: Proposal, price: Money | None, feasible: bool, reason: str, now: datetime
+) -> None:
+    """Choose a newly screened proposal's procedure by its price, and publish the opinions if it is simplified.
+
+    Passing implies a favourable legality opinion, because the negative list excludes what is unlawful. The district,
+    standing in for an overdue officer, gives no opinions.
+    """
+    require(price is None or price.fen > 0, PRICE_NEEDED)
+    if price is None or not feasible:
+        price = proposal.estimate
     proposal.simplified = proposals.cycle_of(proposal).pack.is_small(price)
     if not proposal.simplified or not opinion_rules.gives_all(by, proposal.path):
         return
-    opinions = [Given("legality"), Given("feasibility", review.feasible, review.reason)]
-    if review.feasible:
+    opinions = [Given("legality"), Given("feasibility", feasible, reason)]
+    if feasible:
         opinions.append(Given("price", items=[Item(*LUMP_SUM, 1000, price)]))
     for given in opinions:
         actions.give_opinion(by, proposal, given, now)

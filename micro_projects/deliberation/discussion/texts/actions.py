@@ -19,7 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import actions as proposal_actions
-from micro_projects.proposals.proposal import disclosure_actions, seconding_queries
+from micro_projects.proposals.proposal import disclosure_actions, procedure_actions, seconding_queries
 from micro_projects.proposals.proposal import notifications as proposal_letters
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
@@ -53,6 +53,8 @@ def amend(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
         by, "proposal.amend", proposal.ref, now, on_behalf_of=behalf, version=proposal.version
     )
     disclosure_actions.settle_rerun(by, proposal, now)
+    if words.estimate > old.estimate:
+        procedure_actions.apply_limit(by, proposal, words.estimate, now)
 
 
 def offer_merge(
@@ -152,6 +154,7 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
     survivor = proposals.by_id(offer.survivor_id)
     proposal_actions.add_version(survivor, words_of(offer), survivor.author_id, now)
     journal.write_audit_entry(by, "proposal.amend", survivor.ref, now, version=survivor.version)
+    procedure_actions.apply_limit(by, survivor, survivor.estimate, now)
     _join_seconds(survivor, [p for _, p, _ in parts if p.id != survivor.id], now)
     for _, p, _ in parts:
         if p.id != survivor.id:

@@ -20,6 +20,7 @@ from micro_projects.execution.funds.pledges import rules as pledge_rules
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.strikes.rules import OPEN
 from micro_projects.execution.funds.strikes.standing_queries import doubted
+from micro_projects.execution.project import procedure_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -135,6 +136,7 @@ def contribute(
     words = build_message(ARRIVED, code=project.code, number=number, amount=amount)
     moves = [Move("contributed", "committed", amount, move.id)]
     post(by, "contribute", project, moves, words, now, facts=_whose(row) | {"reference": move.reference})
+    procedure_actions.apply_limit(by, project.id, now)
 
 
 def _moved(pledge_id: int, act: str, amount: Money, reference: str, now: datetime) -> PledgeMove:

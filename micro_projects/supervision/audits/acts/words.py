@@ -191,6 +191,7 @@ WORDS = talking_acts.WORDS | {
     "project.accept": N_("确认验收"),
     "project.accept_again": N_("重新验收"),
     "project.award": N_("确定中选单位"),
+    "procedure.change": N_("改走一般程序"),
     "project.bear": N_("立项"),
     "project.begin_evaluation": N_("开始评价"),
     "project.begin_settling": N_("开始决算"),
