@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field, fields, replace
 from datetime import date, datetime
 from typing import Any
 
@@ -19,6 +19,8 @@ from micro_projects.deliberation.discussion.opinions.rules import quantity
 from micro_projects.execution.bank.statements import file as statement_file
 from micro_projects.execution.bank.statements.columns import STATEMENT
 from micro_projects.execution.bank.statements.rules import Line, is_of
+from micro_projects.execution.imported.reading import read_ledger
+from micro_projects.execution.imported.table import LEDGER
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables import Choices, Note, Read, Table, kinds, read, read_workbook
@@ -224,7 +226,11 @@ def _ballots(data: bytes, asked: Asked) -> Answer:
 def _map(data: bytes, _: Asked) -> Answer:
     """Parse a GeoJSON map and list its grid codes."""
     made = map_rules.read(data, map_rules.codes_in(data))
-    return _answer([{"网格编号": grid.code} for grid in made.grids], [], [])
+    return _answer(
+        [{"网格编号": grid.code} for grid in made.grids],
+        [] if map_rules.find_system(data) else [Note(map_rules.NO_SYSTEM)],
+        [],
+    )
 
 
 def _prices(data: bytes, asked: Asked) -> Answer:
@@ -235,6 +241,23 @@ def _prices(data: bytes, asked: Asked) -> Answer:
         for i in (row.cells["row"] for row in found.rows)
     ]
     return _answer(rows, found.notes, found.faults)
+
+
+def _projects(data: bytes, asked: Asked) -> Answer:
+    """Validate a project ledger without importing it; return its rows (amounts in yuan), notes and errors."""
+    ledger, rows = read_ledger(data, asked.choices), []
+    for entry in ledger.entries:
+        cells = {"community": entry.community} | {
+            one.name: getattr(entry.line, one.name) for one in fields(entry.line)
+        }
+        rows.append(
+            {
+                c.heading: c.kind.words.get(cells[c.key], cells[c.key])
+                for c in LEDGER.columns
+                if c.key in cells
+            }
+        )
+    return _answer(rows, ledger.read.notes, ledger.read.faults)
 
 
 def _round(data: bytes, _: Asked) -> Answer:
@@ -262,6 +285,7 @@ KINDS: Mapping[str, Callable[[bytes, Asked], Answer]] = {
     "map": _map,
     "prices": _prices,
     "round": _round,
+    "projects": _projects,
 }
 TABLES: Mapping[str, Table] = {
     "roll": WITH_HOME,
@@ -270,5 +294,6 @@ TABLES: Mapping[str, Table] = {
     "bank": STATEMENT,
     "ballots": ballot_table.BALLOTS,
     "prices": price_rows.PRICES,
+    "projects": LEDGER,
 }
 """The columns of those kinds that are tables."""

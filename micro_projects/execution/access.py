@@ -42,6 +42,8 @@ ACTS = {
     "project.accept": role("officer"),
     "project.settle": role("finance"),
     "project.reply_account": role("contractor"),
+    "project.import": role("worker", "officer", "district", "finance", "admin"),
+    "project.confirm_opening": role("officer", "finance"),
     "project.answer_account": role("officer", "district"),
     "project.decide_account": role("officer", "district"),
     "project.waive_penalty": role("officer"),

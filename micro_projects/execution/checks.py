@@ -16,6 +16,7 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.ending import checks as ending_checks
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
+from micro_projects.execution.imported.checks import check_opening_balances
 from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.project.closing import SETTLED
@@ -30,6 +31,11 @@ from micro_projects.voting.rounds.models import Allocation, Round, RoundProject
 
 LEDGER, PEOPLE, ONCE, STUCK = "8 ledger", "9 three people", "13 once", "14 stuck"
 BEHIND = {"project.contract": "E1", "project.begin_settling": "E3"}
+_COUNTED_AS = {
+    ("supplement", "committed"): "rescope",
+    ("opening", "contracted"): "contract",
+    ("opening", "paid"): "pay",
+}
 PAYING = ("pay", "release_retention")
 
 
@@ -56,7 +62,7 @@ def money() -> Iterator[Finding]:
         more = sums["supplement"] + sums["rescope"]
         # The unused part of a replaced contract returned to the project.
         contracted = sums["contract"] - sums["replace"] + sums["supplement"] - sums["reduce"]
-        if project.id in moved and sums["commit"] != project.approved.fen:
+        if project.id in moved and not project.is_imported and sums["commit"] != project.approved.fen:
             yield Finding(
                 LEDGER, f"project {code}: {sums['commit']} fen were committed, not what was resolved"
             )
@@ -86,7 +92,7 @@ def _moved() -> defaultdict[int, defaultdict[str, int]]:
     )
     found: defaultdict[int, defaultdict[str, int]] = defaultdict(lambda: defaultdict(int))
     for project, act, into, amount in db.session.execute(query):
-        found[project]["rescope" if (act, into) == ("supplement", "committed") else act] += _fen(amount)
+        found[project][_COUNTED_AS.get((act, into), act)] += _fen(amount)
     return found
 
 
@@ -253,4 +259,14 @@ def waits() -> Iterator[Finding]:
             )
 
 
-CHECKS = (gates, money, plans, paid_once, payments, work, waits, *ending_checks.CHECKS)
+CHECKS = (
+    gates,
+    money,
+    plans,
+    paid_once,
+    payments,
+    work,
+    waits,
+    check_opening_balances,
+    *ending_checks.CHECKS,
+)

@@ -57,7 +57,8 @@ def import_ledger(
         remember_choices(LEDGER, choices, plan.read.layouts)
     verb, running = "would import" if check else "imported", plan.count_running()
     click.echo(
-        f"{verb} {len(plan.new)} projects ({len(plan.new) - running} ended, {running} running); {plan.known} already there"
+        f"{verb} {len(plan.new)} projects ({len(plan.new) - running} ended, {running} running); "
+        f"{plan.known} already there"
     )
     click.echo(", ".join(f"{name} {plan.add_up(name)}" for name in AMOUNTS))
     if running and not check:

@@ -305,7 +305,7 @@ def to_quote(actor: Actor, now: datetime) -> Sequence[Row]:
             Procurement.opened_at.is_(None),
             Procurement.opens_at > now,
             Project.state == "procuring",
-            Project.proposal_id.not_in(select_written(actor.id)),
+            func.coalesce(Project.proposal_id, 0).not_in(select_written(actor.id)),
             ~quoted,
             ~select_suspended(now).where(Contractor.person_id == actor.id).exists(),
             in_or_below(SubjectRow.path, actor.paths("contractor")),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from micro_projects.disclosure.objections.rules import OUTCOMES
 from micro_projects.execution.ending import disclosures as ending_disclosures
 from micro_projects.execution.firms.rules import GROUNDS
+from micro_projects.execution.imported import disclosures as imported_disclosures
 from micro_projects.execution.payments.rules import SENT_BACK
 from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, OVERSEERS, VOID, WHYS
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, STATES, VARIATION_STATES
@@ -25,6 +26,7 @@ NAMELESS = {
 }
 """Labels for tasks whose usual label includes an item's name; log facts carry that name separately."""
 KINDS = (
+    *imported_disclosures.KINDS,
     DisclosureKind(
         "notice.E1",
         N_("中选公示"),
@@ -205,6 +207,7 @@ KINDS = (
 )
 
 CODES = ending_disclosures.CODES | {
+    **imported_disclosures.CODES,
     "holder": HOLDERS,
     "method": {"single": N_("一家报价"), "several": N_("多家报价")},
     "money.cause": SENT_BACK,

@@ -22,6 +22,7 @@ from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.notices.actions import shut_gates
 from micro_projects.execution import clock_queries
+from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.contracts import actions as contract_actions
@@ -30,10 +31,12 @@ from micro_projects.execution.desk import desk
 from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
+from micro_projects.execution.imported.desk import list_opening_tasks
 from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import newcomer_actions
 from micro_projects.execution.procurement import queries as procurement_queries
+from micro_projects.execution.procurement.tie_queries import tied_to_winner
 from micro_projects.execution.project import (
     actions,
     asked_queries,
@@ -298,6 +301,8 @@ BINDINGS = (
     file_hooks.select_sole_file_reader.bind("impression", acceptance_queries.photo_only_for),
     conduct_hooks.get_contribution_photo.bind("impression", acceptance_queries.photo_of),
     web_hooks.list_desk_items.bind("projects", desk),
+    web_hooks.list_desk_items.bind("imported", list_opening_tasks),
+    project_hooks.find_tied_people.bind(tied_to_winner),
     proposal_hooks.proposal_approved.bind(proposal_approved),
     disclosure_hooks.notice_released.bind("project", gate_opened),
     disclosure_hooks.entry_disclosed.bind("project", disclosed),

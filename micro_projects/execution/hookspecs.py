@@ -3,7 +3,7 @@
 # mypy: disable-error-code="empty-body"
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -109,3 +109,8 @@ def render_payment_sections(project: Project, request: PaymentRequest, actor: Ac
 @Event
 def render_refund_statuses(project: SubjectRow, actor: Actor | None, /) -> dict[int, Markup]:
     """Render, by pledge number, whether each refund to a project's contributors has left the bank."""
+
+
+@Hook
+def find_tied_people(project_id: int, person_ids: Collection[int], now: datetime, /) -> set[int]:
+    """Return those of the people who now have a conflict of interest with the project's contractor."""

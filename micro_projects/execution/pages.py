@@ -251,6 +251,10 @@ def course(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
         _step(_("决算"), settled, project.state == "settling"),
         _step(_("居民评价"), asked, project.state == "evaluating"),
     ]
+    if project.is_imported:
+        steps[0]["title"] = _("从原有台账导入")
+        if contract and not whole.procurement:
+            steps = [steps[0], *steps[-3:]]
     if project.state != "terminated":
         return steps
     return [step for step in steps if step.get("when")]

@@ -65,6 +65,7 @@ SECTIONS = (
 
 COMMUNITY_PAGES = (
     Entry(_l("社区主页"), "front.community"),
+    Entry(_l("职责分工"), "founding.show_duties"),
     Entry(_l("社区地图"), "places.map_page"),
     Entry(_l("居民反映"), "neighbourhood.of_place", feature="service_requests"),
     Entry(lazy_pgettext("menu", "邻里调解"), "neighbourhood.mediation", feature="mediation"),
@@ -97,6 +98,9 @@ STAFF_PAGES = (
     Entry(_l("我的单位"), "projects.register_contractor"),
     Entry(_l("审计"), "audits.desk"),
     Entry(lazy_pgettext("menu", "操作记录"), "audits.journal"),
+    Entry(_l("邀请居民"), "people.show_invitations", feature="invitations"),
+    Entry(_l("导入项目台账"), "projects.upload_ledger"),
+    Entry(_l("社区设置"), "founding.edit_settings"),
     Entry(_l("账号和角色"), "people.administration"),
 )
 """Each is shown to the role holders whom its view's permission admits."""

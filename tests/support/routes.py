@@ -37,6 +37,7 @@ _CODES = {
     "counter": "SELECT code FROM roll_entry WHERE removed_at IS NULL {last}",
     "counter.sheet": "SELECT code FROM subject WHERE kind = 'proposal' AND code NOT LIKE 'draft-%' {last}",
     "projects": "SELECT code FROM subject WHERE kind = 'project' {last}",
+    "projects.show_imported": "SELECT code FROM imported_project {last}",
     "proposals": "SELECT code FROM subject WHERE kind = 'proposal' AND code NOT LIKE 'draft-%' {last}",
     "reports": "SELECT code FROM subject WHERE kind = 'project' {last}",
     "reports.draft_audit_report": "SELECT code FROM subject WHERE kind = 'audit' {last}",

@@ -48,6 +48,7 @@ UNSHOWN = {
     "disclosure.redactions.views.appeal_redaction": SAID,
     "founding.views.found": LISTED,
     "founding.wizard.views.submit_wizard": LISTED,
+    "execution.imported.upload_views.import_ledger": LISTED,
     "founding.views.add": LISTED,
     "counter.sheet_views.sheet_post": LATER,
     "counter.views.second": LATER,

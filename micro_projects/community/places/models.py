@@ -37,6 +37,8 @@ class Place(Base):
 
     def uses(self, feature: str) -> bool:
         """Return whether a feature belongs in this community's menus."""
+        if feature == "invitations":
+            return not self.needs_id_number
         return feature not in self.unused_features.split()
 
 

@@ -37,6 +37,7 @@ LABELS_AT: Mapping[str, Mapping[str, str]] = ending_labels.AT | {
     "matter.closed": {"became": N_("成为哪个项目")},
     "member.left": _SEAT,
     "member.seated": _SEAT,
+    "money.opening": {"number": N_("合同编号")},
     "money.contract": {"number": N_("合同编号")},
     "money.contribute": {"number": N_("第几笔出资约定")},
     "money.pay": {"kind": N_("哪一种款"), "number": N_("第几号请款")},

@@ -93,7 +93,7 @@ def of_place(place: Place) -> Dataset | None:
 
 
 PAYING = (
-    *("money.commit", "money.contract", "money.replace", "project.mending"),
+    *("money.commit", "money.opening", "money.contract", "money.replace", "project.mending"),
     *("money.pay", "money.release_retention", "money.reverse", "money.reclaim", "money.strike"),
     *("project.milestone", "money.terminate", "project.terminated"),
 )

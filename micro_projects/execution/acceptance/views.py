@@ -251,7 +251,7 @@ def accept(code: str) -> Any:
     project = queries.project(code)
     today = now().astimezone(ZONE).date()
     form = Accept(
-        maintainer=condition_queries.maintainer(project.proposal_id), signed_on=today, in_use_on=today
+        maintainer=condition_queries.maintainer(project.proposal_id or 0), signed_on=today, in_use_on=today
     )
     if (contract := queries.contract(project.id)) is not None:
         between(form.signed_on, contract.at, now())

@@ -16,6 +16,7 @@ from sqlalchemy import (
     func,
     or_,
     select,
+    type_coerce,
 )
 
 from micro_projects.community.journal.models import SubjectRow
@@ -24,7 +25,7 @@ from micro_projects.cycles.queries import select_year_ids
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.budget.models import BudgetCode
 from micro_projects.execution.budget.rules import Codes
-from micro_projects.execution.funds.models import LedgerAccount, TopUp
+from micro_projects.execution.funds.models import LedgerAccount, Posting, TopUp
 from micro_projects.execution.funds.top_ups.queries import STANDS
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
@@ -159,8 +160,14 @@ def grants(path: str, cycles: Collection[int]) -> Sequence[Grant]:
     """
     running = _has_batch(Cycle.id, or_(_BATCH.state == "open", _BATCH.id.in_(cycles)))
     here = (SubjectRow.path.startswith(path, autoescape=True), running)
+    imported = select(func.coalesce(func.sum(Posting.amount), 0)).where(
+        Posting.credit_id == LedgerAccount.id, Posting.act == "opening"
+    )
+    balance_of_grants = type_coerce(
+        LedgerAccount.balance + imported.scalar_subquery(), LedgerAccount.balance.type
+    )
     years = (
-        select(Cycle.id, SubjectRow.code, LedgerAccount.balance)
+        select(Cycle.id, SubjectRow.code, balance_of_grants)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .join(LedgerAccount, and_(LedgerAccount.owner_id == Cycle.id, LedgerAccount.kind == "grant"))
         .where(*here)

@@ -39,7 +39,9 @@ def basis(project: Project) -> Basis | None:
     row = db.session.execute(query).first()
     if row is None:
         return None
-    return Basis(row[0], row[1], row[2], proposals.versions([project.proposal_id]).get(project.proposal_id))
+    return Basis(
+        row[0], row[1], row[2], proposals.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
+    )
 
 
 def office(project: Project) -> str:

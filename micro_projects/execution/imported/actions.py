@@ -43,7 +43,7 @@ def _store_lines(by: Actor, place: Place, lines: Sequence[rules.Line], now: date
     rows = [
         ImportedProject(
             **{one.name: getattr(line, one.name) for one in fields(line)},
-            code=f"{place.code}-{line.year}-TZ{number:03d}",
+            code=f"{place.code}-{line.year}-{rules.CODE_MARK}{number:03d}",
             key=line.compute_key(),
             place_id=place.id,
             path=place.path,

@@ -74,6 +74,11 @@ class ImportedProject(Base):
         return self.imported_by or self.prepared_by
 
     @property
+    def cost(self) -> Money | None:
+        """What a finished project cost, if the ledger says. Part of its contract may still be unpaid."""
+        return max(self.contracted or ZERO, self.paid or ZERO) or None
+
+    @property
     def unpaid(self) -> Money:
         """What remained to be paid at the time of the import."""
         return (self.contracted or self.budget) - (self.paid or ZERO)

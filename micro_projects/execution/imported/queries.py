@@ -9,6 +9,7 @@ from sqlalchemy import func, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import in_or_below
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.imported import rules
 from micro_projects.execution.imported.models import ImportedProject
@@ -79,3 +80,14 @@ def list_contractors() -> Sequence[Contractor]:
     return db.session.scalars(
         select(Contractor).where(Contractor.kind != "staff").order_by(Contractor.name)
     ).all()
+
+
+def find_imported_contract(project_id: int) -> Contract | None:
+    """Return the contract in force if the project brought it along, so that no award stands behind it."""
+    query = (
+        select(Contract)
+        .join(ImportedProject, ImportedProject.project_id == Contract.project_id)
+        .where(Contract.project_id == project_id, Contract.award_id.is_(None), Contract.ended_at.is_(None))
+        .where(ImportedProject.contracted.is_not(None))
+    )
+    return db.session.scalar(query)

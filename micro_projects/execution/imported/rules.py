@@ -27,6 +27,8 @@ RUNNING = {
     "acceptance": "import_executing",
 }
 """The stages from which a project continues, with the transition that takes it there."""
+CODE_MARK = "TZ"
+"""Stands for 台账 in the codes of imported projects."""
 UNDER_CONTRACT = ("contracted", "executing", "acceptance")
 
 NOT_FOUND = Refusal("no_imported_project", N_("没有这个导入的项目。"), N_("请从项目列表重新打开。"), 404)
@@ -88,3 +90,8 @@ _DIGITS = str.maketrans("一二三四五六七八九", "123456789", "第批")  #
 def fold_name(name: str) -> str:
     """Return a title, batch or company name without punctuation or variants of numbering, for comparison."""
     return re.sub(r"\W", "", normalize_width(name)).casefold().translate(_DIGITS)
+
+
+def is_imported_code(code: str) -> bool:
+    """Return whether a project's code marks it as imported."""
+    return code.rpartition("-")[2].startswith(CODE_MARK)

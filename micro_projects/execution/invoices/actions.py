@@ -44,7 +44,7 @@ def _require_fitting(request: PaymentRequest, firm: Contractor, details: Details
     """
     whose = (firm.name, firm.credit_code)
     rules.compare(details, whose, request.invoice_number, request.amount, now.astimezone(ZONE).date())
-    awarded = queries.awarded_at(request).astimezone(ZONE).date()
+    awarded = queries.find_assignment_date(request)
     early = rules.BEFORE_AWARD if request.mending_id is None else rules.BEFORE_MENDING
     require(details.issued_on >= awarded, early, day=awarded)
 

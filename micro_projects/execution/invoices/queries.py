@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import NamedTuple
 
 from sqlalchemy import Select, select
@@ -26,6 +26,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Mending
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
+from micro_projects.web.formatting import ZONE
 
 
 class Known(NamedTuple):
@@ -109,6 +110,14 @@ def awarded_at(request: PaymentRequest) -> datetime:
         return db.session.get_one(Mending, request.mending_id).at
     query = select(Award.at).join(Contract, Contract.award_id == Award.id)
     return db.session.scalars(query.where(Contract.id == request.contract_id)).one()
+
+
+def find_assignment_date(request: PaymentRequest) -> date:
+    """Return the day on which the work was assigned; for a contract without an award, the day it was signed."""
+    contract = db.session.get_one(Contract, request.contract_id)
+    if request.mending_id is None and contract.award_id is None:
+        return contract.signed_on
+    return awarded_at(request).astimezone(ZONE).date()
 
 
 class Registered(NamedTuple):

@@ -20,6 +20,7 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.sessions import queries as council
 from micro_projects.execution.firms.models import Contractor, FirmMark
+from micro_projects.execution.imported.queries import find_imported_contract
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.queries import tied_to_payee
 from micro_projects.execution.procurement.models import Award, BidderTie, Quotation
@@ -59,8 +60,8 @@ def overseers(project: Project, now: datetime) -> list[Overseer]:
         (row[0], row[1])
         for row in db.session.execute(*_offices(people.list_ancestor_paths(project.path), today))
     ]
-    authors = {project.author_id, *db.session.scalars(select_authors(project.proposal_id))}
-    roles += [("author", person_id) for person_id in sorted(authors)]
+    authors = {project.author_id, *db.session.scalars(select_authors(project.proposal_id or 0))}
+    roles += [("author", person_id) for person_id in sorted(filter(None, authors))]
     roles += [("supervisor", person_id) for person_id in sorted(parties.supervisors(project))]
     assert project.place_id is not None
     roles += [("council_member", m.person_id) for m in council.members(project.place_id, today)]
@@ -220,7 +221,7 @@ def whole_finance_tied(path: str, firm_id: int, now: datetime, aside: Collection
 
 def tied_to_winner(project_id: int, person_ids: Collection[int], now: datetime) -> set[int]:
     """Return those of `person_ids` who now have a conflict of interest with the project's awarded contractor."""
-    award = award_queries.award(project_id) if person_ids else None
+    award = (award_queries.award(project_id) or find_imported_contract(project_id)) if person_ids else None
     if award is None:
         return set()
     firm = db.session.get_one(Contractor, award.contractor_id)

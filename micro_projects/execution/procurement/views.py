@@ -109,7 +109,7 @@ def _invitation(project: Project) -> Invite:
     proposal.
     """
     before, pack = award_queries.procurement(project.id), pack_of(project)
-    resolved = proposals.versions([project.proposal_id]).get(project.proposal_id)
+    resolved = proposals.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
     text = or_blank(before.text_told if before else redact_version(resolved).wish if resolved else "")
     if before is None and procurement_actions.method(project) == "single":
         why = _("金额不到%(from_)s，按规则只向一家询价。", from_=Money(pack.quotations_from))

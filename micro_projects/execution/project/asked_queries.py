@@ -13,6 +13,7 @@ from sqlalchemy import (
     SQLColumnExpression,
     and_,
     exists,
+    func,
     literal,
     or_,
     select,
@@ -57,7 +58,7 @@ def list_recused_people(project_id: int) -> set[int]:
 
 def proposers(project: Project) -> set[int]:
     """Return the ids of a project's authors and their households, whose companies may not be awarded it."""
-    authors = select_authors(project.proposal_id)
+    authors = select_authors(project.proposal_id or 0)
     return set(db.session.scalars(union(authors, select_households(authors))))
 
 
@@ -100,7 +101,11 @@ def has_interest(person_id: int) -> ColumnElement[bool]:
     """Return a SQL condition on `Project`: the person is an author, lives with one or has a conflict with its
     contractor.
     """
-    return or_(Project.proposal_id.in_(select_written(person_id)), _tied(BidderTie.person_id == person_id))
+    # NULL IN (...) would make the negation of this condition unknown for an imported project.
+    return or_(
+        func.coalesce(Project.proposal_id, 0).in_(select_written(person_id)),
+        _tied(BidderTie.person_id == person_id),
+    )
 
 
 def _tied(who: ColumnElement[bool]) -> ColumnElement[bool]:

@@ -77,6 +77,7 @@ MOVED = {
 """Log messages for transitions that no other entry announces."""
 TOLD_BY = {
     "fund": "money.commit",
+    **dict.fromkeys(("import_funded", "import_contracted", "import_executing"), "money.opening"),
     "procure": "project.invite",
     "contract": "money.contract",
     "purchase": "money.contract",

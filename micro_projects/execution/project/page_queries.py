@@ -25,6 +25,7 @@ from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.freezes.queries import in_force as frozen
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.funds.pledges.queries import contributed
+from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.milestones.models import EvidenceFile, Milestone
 from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.advance_queries import unearned_fen
@@ -76,6 +77,8 @@ class ProjectPage:
     """The latest closed evaluation."""
     stands_aside: bool = False
     """Whether the viewer has a conflict of interest in the project."""
+    saved_elsewhere: Money = ZERO
+    """What an imported contract saved on its budget. That money never entered this ledger."""
 
     @property
     def slug(self) -> str:
@@ -118,7 +121,7 @@ class ProjectPage:
     @property
     def back(self) -> Money:
         """The total returned to the project's funding sources."""
-        return self.had - self.balances["committed"] - self.contracted_now
+        return self.had - self.saved_elsewhere - self.balances["committed"] - self.contracted_now
 
 
 def _newest(model: Any, key: str = "id", having: str = "") -> Any:
@@ -177,7 +180,9 @@ def load_project_page(code: str, reader_id: int = 0, *, brief: bool = False) -> 
     row: Any = require_found(db.session.execute(*asked).first(), NO_PROJECT)
     balances = {kind: _money(value) for kind, value in zip(KINDS, row[14:], strict=False)}
     singles: dict[str, Any] = dict(zip([f.name for f in fields(ProjectPage)], row[:14], strict=False))
-    sums: dict[str, Any] = {n: _money(getattr(row, n)) for n in ("contributed", "owed", "supplements")}
+    sums: dict[str, Any] = {
+        n: _money(getattr(row, n)) for n in ("contributed", "owed", "supplements", "saved_elsewhere")
+    }
     singles |= {"result": row.result, "stands_aside": bool(row.stands_aside)}
     return ProjectPage(**singles, **sums, balances=balances, frozen=bool(row.frozen))
 
@@ -205,6 +210,10 @@ def _whole(code: str, reader_id: int, *, for_reader: bool, brief: bool) -> Selec
             *(_balance(kind) for kind in KINDS),
             contributed(Project.id).label("contributed"),
             _owed().label("owed"),
+            select(Project.approved - ImportedProject.contracted)
+            .where(ImportedProject.project_id == Project.id)
+            .correlate(Project)
+            .label("saved_elsewhere"),
             _supplements().label("supplements"),
             frozen(Project.id, SubjectRow.cycle_id).label("frozen"),
             result,

@@ -14,6 +14,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
+from micro_projects.web import context
 
 
 def supervisors(project: Project) -> set[int]:
@@ -33,6 +34,8 @@ def require_supervisor(by: Actor, project: Project) -> None:
 def require_no_conflict_of_interest(by: Actor, project: Project) -> None:
     """Raise `Refused` (403) if `by` is an author, lives with one, or represents or is related to the contractor."""
     require(by.id not in asked_queries.list_recused_people(project.id), refusals.HAS_INTEREST)
+    if project.is_imported:  # no opening of quotations has recorded the ties
+        require(not project_hooks.find_tied_people(project.id, [by.id], context.now()), refusals.HAS_INTEREST)
 
 
 def firm_of(by: Actor) -> Contractor:

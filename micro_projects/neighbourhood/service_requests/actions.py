@@ -15,6 +15,7 @@ from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.conduct import actions as conduct_actions
+from micro_projects.execution.imported import queries as imported
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -138,6 +139,12 @@ def _wanted_by(project: Project) -> int:
     """Return the id of the person who wanted the project: its author or, if urgent, the first reporter with a
     login.
     """
+    if (
+        project.proposal_id is None or project.author_id is None
+    ):  # imported: whoever took it over follows it up
+        confirmed_by = imported.get_by_code(project.code).confirmed_by
+        assert confirmed_by is not None
+        return confirmed_by
     proposal = proposals.by_id(project.proposal_id)
     if proposal.state == "approved" or proposal.copied_from_id is None:
         return project.author_id

@@ -70,7 +70,7 @@ def population(project: Project, least: int) -> Population:
 
 def _grids(project: Project) -> dict[int, str]:
     """Return grid id -> code for the grids within `rules.REACH` of the project; empty if it is not on the map."""
-    point = point_queries.newest(project.proposal_id)
+    point = point_queries.newest(project.proposal_id or 0)
     if point is None:
         return {}
     map_ = map_queries.edition(point.map_id)

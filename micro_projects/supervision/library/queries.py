@@ -28,7 +28,7 @@ from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import rules as similar_rules
-from micro_projects.supervision.library import rules
+from micro_projects.supervision.library import imported_queries, rules
 from micro_projects.supervision.library.models import PastProject, PastTerm
 from micro_projects.supervision.library.rules import Past
 
@@ -118,8 +118,13 @@ def alike(title: str, wish: str, kind: str, path: str) -> list[Past]:
     mine = similar_rules.weights(title, wish)
     rows = _candidates(mine, kind, None) if mine else {}
     texts = [similar_rules.Text(r.past.project_id, r.past.title, r.past.wish) for r in rows.values()]
+    found = {key: _past(row) for key, row in rows.items()}
+    # Negative keys cannot clash with project ids, and lose ties against projects that were verified here.
+    for number, one in enumerate(imported_queries.list_prices(mine, kind) if mine else (), 1):
+        found[-number] = one
+        texts.append(similar_rules.Text(-number, one.title, ""))
     best = similar_rules.most_alike(mine, texts, most=rules.SHOWN)
-    return sorted((_past(rows[key]) for key in best), key=lambda one: not one.path.startswith(path))
+    return sorted((found[key] for key in best), key=lambda one: not one.path.startswith(path))
 
 
 def _past(one: Listed) -> Past:
@@ -188,7 +193,7 @@ def _select_source(project_id: int) -> Select[Project, Settlement, Acceptance, C
         .join(Settlement, Settlement.project_id == Project.id)
         .join(Acceptance, Acceptance.id == last)
         .join(Contract, Contract.id == first)
-        .join(Proposal, Proposal.id == Project.proposal_id)
+        .outerjoin(Proposal, Proposal.id == Project.proposal_id)
         .outerjoin(
             ProposalVersion,
             (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),

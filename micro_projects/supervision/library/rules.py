@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple, Protocol
 
+from micro_projects.execution.imported.rules import is_imported_code
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 
@@ -76,6 +77,11 @@ class Past(NamedTuple):
     cost: Money
     path: str
     year: int
+
+    @property
+    def is_imported(self) -> bool:
+        """Whether the cost comes wholly or partly from an office's ledger."""
+        return is_imported_code(self.code)
 
 
 class Guidance(NamedTuple):

@@ -8,16 +8,18 @@ from typing import Any
 from flask import current_app, render_template, request, url_for
 
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
 from micro_projects.cycles.pack import KINDS
 from micro_projects.deliberation.discussion.opinions.rules import quantity
+from micro_projects.execution.imported.rules import is_imported_code
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.kernel.text import clean_line, clean_paragraphs
 from micro_projects.proposals.proposal.withheld import redact_version
-from micro_projects.proposals.similar.rules import MOST_TYPED
+from micro_projects.proposals.similar.rules import MOST_TYPED, weights
 from micro_projects.supervision.evaluations.showing import VERDICTS
-from micro_projects.supervision.library import actions, queries, rules
+from micro_projects.supervision.library import actions, imported_queries, queries, rules
 from micro_projects.supervision.library.blueprint import bp
 from micro_projects.supervision.library.forms import Lesson
 from micro_projects.supervision.library.guiding import price_guidance
@@ -52,7 +54,9 @@ def search(words: str = "") -> Any:
             more = url_for("library.search", after=page.next_key, kind=kind or None, place=code)
     return render_template(
         "supervision/library/search.html",
-        rows=rows,
+        rows=[] if "imported" in request.args else rows,
+        **_list_imported(words, kind, place),
+        communities={one.id: one for one in there.values()},
         words=words,
         kind=kind,
         kinds=KINDS,
@@ -63,6 +67,30 @@ def search(words: str = "") -> Any:
         each=rules.each,
         verdicts=VERDICTS,
     )
+
+
+def _list_imported(words: str, kind: str, place: Place | None) -> dict[str, Any]:
+    """Return the matching imported projects and their next page, which ``?imported`` shows alone."""
+    place_id, more = place.id if place else None, ""
+    if words:
+        rows = imported_queries.search(weights(words, "") or {words: 1}, kind, place_id)
+    elif paging.after_id() and "imported" not in request.args:
+        rows = ()
+    else:
+        page = paging.page(
+            imported_queries.list_newest(kind, place_id, paging.after_id(), paging.SIZE + 1),
+            key=lambda row: row.id,
+        )
+        rows = page.rows
+        if page.next_key:
+            more = url_for(
+                "library.search",
+                imported=1,
+                after=page.next_key,
+                kind=kind or None,
+                place=place and place.code,
+            )
+    return {"imported": rows, "more_imported": more, "is_imported_code": is_imported_code}
 
 
 @bp.get("/library/<code>")

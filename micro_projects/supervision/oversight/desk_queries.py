@@ -86,7 +86,8 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
         Supervision.consent_until > now,
         SubjectRow.place_id.in_([roll.place_id for roll in actor.rolls]),
         ~answered.exists(),
-        select(Proposal.id).where(Proposal.id == Project.proposal_id, apart_from(actor.id)).exists(),
+        Project.proposal_id.is_(None)
+        | select(Proposal.id).where(Proposal.id == Project.proposal_id, apart_from(actor.id)).exists(),
     )
     if "supervisor" in actor.roles:
         called &= _seats_of(actor.id) < Supervision.load

@@ -83,6 +83,20 @@ def _planning(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
     }
 
 
+def _imported(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+    """Return the first release of an imported project: its budget and any contract that it already had."""
+    made = _planning(where, life, told)
+    if made is None:
+        return None
+    made["planning"]["rationale"] = told.text
+    signed = contract_releases.MAKERS["money.contract"](where, life, told)
+    if signed is None:
+        return made | {"tag": ["planning"]}
+    # OCDS requires every contract to refer to an award.
+    award = {"id": parts.award_id(life, 0), "status": "active", "description": told.text}
+    return made | signed | {"tag": ["planning", "award", "contract"], "awards": [award]}
+
+
 def _tender(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     """Return the OCDS release for an invitation to quote, or None if its facts are unavailable."""
     invitation, facts = life.invitations[-1], told.facts
@@ -231,6 +245,7 @@ def _struck(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None
 MAKERS: dict[str, Maker] = {
     **ocds_contract_releases.MAKERS,
     "money.commit": _planning,
+    "money.opening": _imported,
     "money.contribute": _planning,
     "money.strike": _struck,
     "money.supplement": _varied,

@@ -56,6 +56,8 @@ class ProjectHistory:
     seen: list[Disclosure] = field(default_factory=list)
     signed: int = field(default=0, kw_only=True)
     """The number of contracts signed, including those whose facts are redacted."""
+    paid_before_fen: int = field(default=0, kw_only=True)
+    """What an imported project had paid before it came here."""
     owed_back_fen: int = field(default=0, kw_only=True)
     """The advances that replaced contractors still owed at the final account."""
     earlier: bool = field(default=False, kw_only=True)
@@ -97,7 +99,7 @@ class ProjectHistory:
     @property
     def paid_fen(self) -> int:
         """Return the total paid to contractors, net of refunds, in fen."""
-        return sum(one.fen for one in self.transactions)
+        return self.paid_before_fen + sum(one.fen for one in self.transactions)
 
     @property
     def retention_fen(self) -> int:
@@ -119,7 +121,11 @@ class ProjectHistory:
             return  # a correction reposts the same acceptance
         if step := STEPS.get(told.kind):
             step(self, told)
-        became = told.facts.get("became") if told.kind == "project.moved" else STAGES.get(told.kind)
+        became = (
+            told.facts.get("became")
+            if told.kind in ("project.moved", "money.opening")
+            else STAGES.get(told.kind)
+        )
         self.stage = became or self.stage
 
 
@@ -127,6 +133,16 @@ def _funded(life: ProjectHistory, told: Disclosure) -> None:
     """Record a project's approval and the amount committed to it."""
     life.approved = told
     life.approved_fen = _moved(told, to="committed") if "postings" in told.facts else None
+
+
+def _imported(life: ProjectHistory, told: Disclosure) -> None:
+    """Start the history of a project that began elsewhere. Earlier payments count as paid but are no transactions."""
+    _funded(life, told)
+    for line in told.facts.get("imported", ()):
+        life.kind, life.paid_before_fen = line["ledger_kind"], line.get("paid", 0)
+        life.approved_fen = max(line["budget"], line.get("contracted", 0))
+    if "amount" in told.facts:
+        _contracted(life, told)
 
 
 def _moved(told: Disclosure, *, to: str) -> int:
@@ -406,6 +422,7 @@ def _late(life: ProjectHistory, told: Disclosure) -> None:
 
 STEPS: dict[str, Callable[[ProjectHistory, Disclosure], None]] = {
     "money.commit": _funded,
+    "money.opening": _imported,
     "money.contribute": _contributed,
     "project.invite": _invited,
     "project.opened": _opened,

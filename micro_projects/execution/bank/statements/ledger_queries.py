@@ -131,6 +131,7 @@ def _outer() -> Select[*tuple[Any, ...]]:
         .outerjoin(PaymentRequest, voucher)
         .outerjoin(PledgeMove, refund)
         .where(crosses | (Posting.act == "reclaim"), is_not_reversed())
+        .where(Posting.act != "opening")  # that money moved before the project was imported
         .order_by(Posting.id)
     )
 

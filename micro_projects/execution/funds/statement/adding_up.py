@@ -128,7 +128,7 @@ def _add(sums: Counter[str], one: Moved) -> None:
     """Add a movement of money to a project's public, other, returned, paid and retention totals."""
     inside, outside = one.receives in OF_PROJECT - SOURCES, one.gives in OF_PROJECT - SOURCES
     if inside and not outside:
-        sums["others" if one.gives in SOURCES else "public"] += one.fen
+        sums["others" if one.gives == "contributed" else "public"] += one.fen
     elif outside and not inside:
         sums["back"] += one.fen
     for kind in ("paid", "retention"):

@@ -35,11 +35,13 @@ class Totals:
     """A source: received from the year's other batches, net. Zero for a whole year."""
     to_batches: Money = ZERO
     """A use: passed to the year's other batches, net. Zero for a whole year."""
+    imported: Money = ZERO
+    """A source: what imported projects brought with them."""
 
     @property
     def public(self) -> Money:
         """The cycle's public money: the opening grant, top-ups, the carry-over and transfers from other batches."""
-        return self.opening + self.top_ups + self.brought + self.from_batches
+        return self.opening + self.top_ups + self.brought + self.from_batches + self.imported
 
     @property
     def total(self) -> Money:
@@ -66,6 +68,7 @@ def compute_totals(statement: Statement) -> Totals:
         carried=Money(balances["carried"]),
         returned=Money(balances["returned"]),
         refunded=Money(statement.given_back()),
+        imported=Money(income["opening"]),
         from_batches=Money(max(0, -passed_on)),
         to_batches=Money(max(0, passed_on)),
     )

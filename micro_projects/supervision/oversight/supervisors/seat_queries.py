@@ -32,7 +32,7 @@ class Home(NamedTuple):
 
 def grid_of(project: Project) -> str:
     """Return the code of the project's grid; empty if its proposal is not on the map."""
-    point = point_queries.newest(project.proposal_id)
+    point = point_queries.newest(project.proposal_id or 0)
     return point.grid if point else ""
 
 

@@ -47,7 +47,8 @@ def open_call(project: Project, by: Actor, now: datetime) -> None:
     )
     db.session.flush()
     journal.write_audit_entry(by, "supervision.open", project.ref, now, until=until.isoformat())
-    let_follow(notifications.carried_by(project.proposal_id, project.author_id), project.ref, now)
+    if project.proposal_id and project.author_id:
+        let_follow(notifications.carried_by(project.proposal_id, project.author_id), project.ref, now)
     disclose_about(project, "supervision.open", build_message(CALLED, **named(project), until=until), at=now)
 
 
@@ -87,9 +88,9 @@ def withdraw(by: Actor, project: Project, now: datetime) -> None:
 
 def interested(project: Project) -> set[int]:
     """Return the ids of people with a conflict of interest in the project or its proposal."""
-    found: set[int] = {project.author_id}
+    found: set[int] = {project.author_id} if project.author_id else set()
     for kind, subject_id in (("project", project.id), ("proposal", project.proposal_id)):
-        if journal_hooks.find_interested_people.is_implemented(kind):
+        if subject_id and journal_hooks.find_interested_people.is_implemented(kind):
             found |= journal_hooks.find_interested_people(kind, subject_id)
     return found
 
@@ -98,7 +99,7 @@ def related(project: Project) -> set[int]:
     """Return the ids of people who may not supervise the project: those with a conflict of interest and its
     authors' households.
     """
-    return interested(project) | households(project.proposal_id)
+    return interested(project) | households(project.proposal_id or 0)
 
 
 def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: bool = False) -> None:

@@ -286,7 +286,7 @@ def _final(
         "supplements": sums["act:supplement"] - sums["act:reduce"],
         "remainder": sums["act:settle"],
     }
-    signed = [one.fen for one in said if (one.act, one.receives) == ("contract", "contracted")]
+    signed = [one.fen for one in said if one.act in ("contract", "opening") and one.receives == "contracted"]
     if len(signed) == 1:  # the postings do not show what a replaced contractor earned
         right["contracted"] = signed[0]
     if "penalty" in facts:

@@ -100,6 +100,8 @@ def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[ReportLi
     # Between two logs a later ballot can be missing.
     if entry.kind == "money.commit" and money.frozen_in.get(code) == entry.log:
         yield from _committed(entry, code, money)
+    if entry.kind == "money.opening":
+        yield from _check_opening(entry)
     if entry.kind == "money.contract":
         yield from _contract(entry, code, money, unseen)
     if entry.kind == "money.reverse":
@@ -115,6 +117,19 @@ def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[ReportLi
             over = fault(entry.where, "overpaid", project=code[:64], paid=paid, most=most)
             yield report_unchecked(entry.where, "rests_withheld") if unseen & MORE_TO_PAY else over
         yield Checked(1)
+
+
+def _check_opening(entry: Entry) -> Iterator[ReportLine]:
+    """Check that opening balances are those of the imported line. Whether that line is true cannot be checked."""
+    posted: Counter[str] = Counter()
+    for line in shape.get_list(entry.facts, "postings"):
+        posting = posting_of(line, entry.subject)
+        posted[posting.receives] += posting.fen
+    for line in shape.get_list(entry.facts, "imported"):
+        for name in ("contracted", "paid"):
+            stated = shape.number(line, name) if name in shape.mapping(line) else 0
+            if stated != posted[name]:
+                yield fault(entry.where, "sum_other", what=name, said=str(stated), right=posted[name])
 
 
 def _whole(entry: Entry) -> int:
@@ -147,7 +162,7 @@ def _post(one: Posting, code: str, money: _Money) -> None:
         if one.receives == "contracted":
             money.paid[code] -= one.fen
         return
-    if one.act == "commit":
+    if one.act == "commit" or (one.act, one.receives) == ("opening", "committed"):
         money.committed[code] += one.fen
     if one.act in ("supplement", "contribute"):
         money.supplements[code] += one.fen
