@@ -273,7 +273,9 @@ def doctor(as_json: bool, files: bool = False) -> None:
 
 
 @cli.command("read")
-@click.argument("kind", type=click.Choice("roll accounts calendar bank ballots map prices round".split()))
+@click.argument(
+    "kind", type=click.Choice("roll accounts calendar bank ballots map prices round projects".split())
+)
 @click.argument("file", type=click.File("rb"))
 @click.option("--json", "as_json", is_flag=True, help="Print rows, notes and errors as JSON.")
 @click.option("--opening", metavar="YUAN", help="A bank statement's opening balance, if the file has none.")

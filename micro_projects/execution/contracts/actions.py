@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from typing import Any
 
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
@@ -83,7 +84,7 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
     )
     db.session.add(signed)
     db.session.flush()
-    _add_milestones(project, signed, parts, now)
+    add_milestones(project, signed, parts, now)
     apply_transition(project, MACHINE, "contract", by=by, at=now, contract=signed.id, fen=terms.amount.fen)
     waiting.complete_task(project, "contract", now)
     waiting.open_task(project, "start", "worker", now, due=end_of(terms.starts_on))
@@ -126,7 +127,7 @@ def require_plan(project: Project, terms: Terms, parts: Sequence[Part]) -> None:
     require(total <= terms.amount, refusals.PLAN_OVER_CONTRACT, sum=total, amount=terms.amount)
 
 
-def _add_milestones(project: Project, signed: Contract, parts: Sequence[Part], now: datetime) -> None:
+def add_milestones(project: Project, signed: Contract, parts: Sequence[Part], now: datetime) -> None:
     """Create a contract's milestones, each with a delivery task for the contractor."""
     for number, part in enumerate(parts, 1):
         milestone = Milestone(
@@ -172,7 +173,16 @@ def _disclose(by: Actor, project: Project, signed: Contract, parts: Sequence[Par
         ends=end_of(signed.ends_on),
         count=len(parts),
     )
-    facts = {
+    funds.contract(
+        by, project.subject, signed.amount, words, build_contract_facts(project, signed, firm, parts), now
+    )
+
+
+def build_contract_facts(
+    project: Project, signed: Contract, firm: Contractor, parts: Sequence[Part]
+) -> dict[str, Any]:
+    """Return a contract's terms and milestones as facts for the public log."""
+    return {
         "advance": signed.advance.fen,
         "amount": signed.amount.fen,
         "contractor": {"credit_code": firm.credit_code, "name": firm.name},
@@ -194,4 +204,3 @@ def _disclose(by: Actor, project: Project, signed: Contract, parts: Sequence[Par
         "signed_on": signed.signed_on.isoformat(),
         "starts_on": signed.starts_on.isoformat(),
     }
-    funds.contract(by, project.subject, signed.amount, words, facts, now)

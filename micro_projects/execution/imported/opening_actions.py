@@ -11,7 +11,7 @@ from micro_projects.community.people.actions import require_own_hand
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution import hookspecs as project_hooks
-from micro_projects.execution.contracts.actions import add_milestones, describe_contract
+from micro_projects.execution.contracts.actions import add_milestones, build_contract_facts
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.contracts.template import Part
 from micro_projects.execution.firms.models import Contractor
@@ -148,4 +148,4 @@ def _continue_contract(
     if row.stage == "contracted":
         waiting.open_task(project, "start", "worker", now, due=due)
     waiting.open_task(project, "request_acceptance", "contractor", now, due=due)
-    return describe_contract(contract, terms.contractor, parts)
+    return build_contract_facts(project, contract, terms.contractor, parts)

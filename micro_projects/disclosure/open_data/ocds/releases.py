@@ -89,7 +89,7 @@ def _imported(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
     if made is None:
         return None
     made["planning"]["rationale"] = told.text
-    signed = contract_releases.MAKERS["money.contract"](where, life, told)
+    signed = ocds_contract_releases.MAKERS["money.contract"](where, life, told)
     if signed is None:
         return made | {"tag": ["planning"]}
     # OCDS requires every contract to refer to an award.
