@@ -88,7 +88,9 @@ def seeking_seconds(place_id: int) -> Sequence[Proposal]:
     """Return a community's proposals that are collecting seconds."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, SubjectRow.kind == Proposal.KIND)
-    return db.session.scalars(query.where(Proposal.state == "submitted").order_by(Proposal.number)).all()
+    return db.session.scalars(
+        query.where(Proposal.state.in_(("pooled", "submitted"))).order_by(Proposal.number, Proposal.id)
+    ).all()
 
 
 def offices(person_id: int, now: datetime) -> tuple[str, ...]:

@@ -19,6 +19,7 @@ from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal import queries as proposal_queries
 from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.rules import OPEN_TO_SUPPORT
 from micro_projects.voting.codes import typing as code_typing
 from micro_projects.voting.codes.views import to_ballot
 from micro_projects.web.access import NOT_ALLOWED, allow
@@ -113,7 +114,7 @@ def _inside(path: str, community: Place) -> str:
         return url_for("counter.counter", place=place)
     if endpoint == "proposals.proposal" and is_worker(get_actor(), community.path):
         proposal = proposal_queries.by_code(args["code"])
-        if proposal.state == "submitted" and proposal.place_id == community.id:
+        if proposal.state in OPEN_TO_SUPPORT and proposal.place_id == community.id:
             return url_for("counter.sheet", place=place, code=proposal.code)
     if endpoint == "notices.check":
         code = queries.notice_at(args["log"], args["index"])

@@ -113,3 +113,14 @@ def test_support_and_comments_are_open_from_publication(story, visits):
     visits.sends("resident01", f"{PAGE}/withdraw")
     visits.sends("resident20", f"{PAGE}/second", 409)
     visits.sends("resident20", f"{PAGE}/comments", 409, text="晚了")
+
+
+@pytest.mark.integration
+def test_a_proposal_between_batches_takes_photos_support_and_comments(visits):
+    visits.days(25)
+    page = visits.sends("resident01", NEW, **SHORT, photos=make_photos(1)).removesuffix("/receipt")
+    visits.presses("resident10", page, "/second")
+    visits.presses("resident10", f"{page}/discussion", "/comments", text="早该装了")
+    proposal = queries.by_code(page.rpartition("/")[2])
+    assert (proposal.state, proposal.seconds, len(photos.of(proposal.id))) == ("pooled", 1, 1)
+    assert TEXT.title in visits.sees("worker1", "/c/FT-LH/counter/seconds")

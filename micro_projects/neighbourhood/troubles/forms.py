@@ -45,7 +45,7 @@ class Trouble(Report):
         description=_l("拿不准就不用选。马上会有人受伤的，请先打电话：110、120，或者社区的电话。"),
     )
     dangerous = RadioField(
-        _l("现在有危险吗？"),
+        _l("现在有危险吗"),
         [Optional()],
         choices=[
             SelectChoice("yes", _l("有危险，1 个工作日内答复")),
@@ -90,7 +90,7 @@ class Trouble(Report):
         """Validate the fields, and require an answer about danger where it matters."""
         valid = super().validate(extra_validators)
         if not self.dangerous.data and self.asks_about_danger():
-            self.dangerous.errors = [_("请选择一项。")]
+            self.dangerous.errors = [_("还没有发出。请选一项，再按“发给社区”。")]
             return False
         return valid
 

@@ -132,7 +132,7 @@ class DraftForm(WordsForm):
     save = SubmitField(_l("保存草稿"))
     prices = SubmitField(_l("看看类似的花了多少钱"))
     send = SubmitField(_l("提交提案"))
-    go_on = SubmitField(_l("下一步：看相似提案"))
+    go_on = SubmitField(_l("先预览"))
 
     NEEDED = tuple(name for name in WordsForm.NEEDED if name not in OPEN_TO_STAFF)
 

@@ -52,7 +52,8 @@ def token_of(comment: Comment) -> str:
 
 def test_who_may_speak_and_when(story: Story) -> None:
     early = story.screened()
-    refused("not_deliberating", lambda now: actions.comment(story.as_("resident05"), early, "for", "好", now))
+    draft = story.draft(who="resident02")
+    refused("not_deliberating", lambda now: actions.comment(story.as_("resident05"), draft, "for", "好", now))
     story.pass_until(early, "deliberating")
     proposal = proposals.by_id(early.id)
     refused("not_on_roll", lambda now: actions.comment(story.as_("neighbour01"), proposal, "", "好", now))

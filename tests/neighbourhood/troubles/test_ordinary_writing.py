@@ -97,3 +97,9 @@ def test_search_understands_other_spellings_and_questions(here, visits):
     }.items():
         assert title in visits.sees("", f"/search?q={query}"), query
     assert "三号楼" not in visits.sees("", "/search?q=7号楼")
+
+
+def test_search_finds_the_communitys_own_pages(visits):
+    for query, page in {"调解": "mediation", "報修": "matters/new", "投票结果": "votes"}.items():
+        html = visits.browser("resident05").get(f"/search?q={query}").text
+        assert f'href="/c/FT-LH/{page}"' in html.partition("<main")[2].partition("</main")[0]
