@@ -30,6 +30,7 @@ from micro_projects.front.links import link
 from micro_projects.front.models import SearchEntry
 from micro_projects.front.place_names import called
 from micro_projects.front.progress import Open, Progress, notice_line, open_to, progress
+from micro_projects.front.search_pages import find_pages
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.batch import Slug
@@ -314,9 +315,8 @@ def search(asked: Mapping[str, str]) -> dict[str, Any]:
         "kinds": [("", _("全部"))] + [(key, _(name)) for key, (name, _endpoint) in SEARCHED.items()],
         "rows": [_found_line(row) for row in (*first, *found_page.rows)],
         "next_key": found_page.next_key,
-        "help": [
-            (_(title), link(endpoint)) for words, title, endpoint in HELP if typed and _asks(typed, words)
-        ],
+        "help": find_pages(typed)
+        + [(_(title), link(endpoint)) for words, title, endpoint in HELP if typed and _asks(typed, words)],
     }
 
 

@@ -1,5 +1,6 @@
 // Previews chosen photos, adds to them on each choice, and shrinks large ones so that they upload quickly.
 const MAX_WIDTH = 1920; // the server keeps no more
+const PREVIEW_WIDTH = 320;
 const LARGE_BYTES = 1_000_000;
 const picker = document.querySelector("[data-photos]");
 const input = picker.querySelector("[type=file]");
@@ -12,17 +13,21 @@ function updateInput() {
   input.files = transfer.files;
 }
 
-async function drawPreview(item, file) {
-  const picture = await createImageBitmap(file);
-  const scale = Math.min(1, MAX_WIDTH / picture.width);
+function scaleDown(picture, width) {
+  const scale = Math.min(1, width / picture.width);
   const canvas = document.createElement("canvas");
   canvas.width = Math.round(picture.width * scale);
   canvas.height = Math.round(picture.height * scale);
   canvas.getContext("2d").drawImage(picture, 0, 0, canvas.width, canvas.height);
+  return canvas;
+}
+
+async function drawPreview(item, file) {
+  const picture = await createImageBitmap(file);
+  const canvas = scaleDown(picture, MAX_WIDTH);
   picture.close();
-  canvas.setAttribute("role", "img");
-  canvas.setAttribute("aria-label", file.name);
-  item.firstChild.replaceWith(canvas);
+  const src = scaleDown(canvas, PREVIEW_WIDTH).toDataURL(); // the content security policy forbids blob: URLs
+  item.firstChild.replaceWith(Object.assign(new Image(), { src, alt: file.name }));
   if (file.size < LARGE_BYTES || file.type !== "image/jpeg") return;
   const small = await new Promise((resolve) => canvas.toBlob(resolve, file.type, 0.85));
   if (!small || !photos.has(item)) return;
