@@ -1,21 +1,33 @@
 """Locating the heading row and columns in a bank statement table.
 
-Covers the corporate online-banking exports of the five large banks, CMB, CMBC, Ping An and CIB.
+Covers the corporate online-banking exports of the five large banks, CMB, CMBC, Ping An and CIB by name, and
+others through `guessing`.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 
+from micro_projects.execution.bank.statements import guessing
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.tables import Column, Table, Workbook, kinds
+from micro_projects.tables import Choices, Column, Layout, Note, Table, Workbook, headings, kinds
+from micro_projects.tables.choices import letter
 from micro_projects.tables.columns import normalize_heading
-from micro_projects.tables.headings import NUMBERED, SEVERAL_SHEETS, is_in_yuan, is_units
-from micro_projects.tables.reading import TOO_MANY_ROWS
+from micro_projects.tables.guessing import SAMPLE_ROWS, WIDEST
+from micro_projects.tables.headings import NUMBERED, Headings, is_in_yuan, is_units
+from micro_projects.tables.reading import (
+    READ_ANYWAY,
+    REPLACED,
+    SKIPPED,
+    TOO_MANY_ROWS,
+    TWICE,
+    list_mapping_notes,
+)
+from micro_projects.tables.rows import format_rows
 from micro_projects.tables.workbook import Sheet, Value
 
 _NAMES = """
@@ -44,14 +56,22 @@ COLUMNS: Mapping[str, list[str]] = {
     column: names.split()
     for column, names in re.findall(r"^(\w+):([^:]+)(?:\n(?=\w)|$)", _NAMES.strip("\n"), re.MULTILINE)
 }
-"""The headings that banks use for each column, most reliable first, ignoring brackets, spaces and slashes."""
+"""The headings that banks use for each column, most reliable first, ignoring brackets, spaces and slashes.
+
+Stored lines were fingerprinted with these, so add further wordings to `guessing` instead.
+"""
 _CALLED = """
 on:交易日期 out:借方金额（支出） in:贷方金额（收入） amount:金额（收入和支出在一列） way:借贷标志 balance:余额
 name:对方户名 number:对方账号 other:对方户名和账号 payer:付款人户名 payer_number:付款人账号
 payee:收款人户名 payee_number:收款人账号 text:摘要、用途 serial:流水号 currency:币种 own:本方账号
 """  # zh only
+_RAW = kinds.checked(str)
+"""Unlike `kinds.TEXT`, corrections to such cells are not remembered."""
 STATEMENT = Table(
-    tuple(Column(key, name, kinds.TEXT) for key, name in (one.split(":") for one in _CALLED.split()))
+    tuple(
+        Column(key, name, kinds.TEXT if key == "way" else _RAW)
+        for key, name in (one.split(":") for one in _CALLED.split())
+    )
 )
 """The columns to which a user can map a heading by hand."""
 _WORDS = "摘要 用途 附言 备注 交易用途 交易摘要 业务摘要 客户摘要 交易附言 其它摘要 摘要说明"  # zh only
@@ -68,7 +88,7 @@ MOST = 50_000
 NO_HEADINGS = Refusal(
     "no_statement_headings",
     N_("文件里找不到对账单的列名：至少要有交易日期，以及借方、贷方金额（或收入、支出）。"),
-    N_("请在网银里下载“账户明细”或“对账单”，直接上传下载的文件。"),
+    N_("请说明哪一列是什么，或者在网银里下载“账户明细”，直接上传下载的文件。"),
     422,
 )
 TEN_THOUSANDS = Refusal(
@@ -97,83 +117,195 @@ class Found:
     """Unrecognised headings of columns that contain data."""
     either_side: bool = False
     """Whether the counterparty heading has the combined payee/payer form 收(付)方."""
+    layouts: Sequence[Layout] = ()
+    notes: Sequence[Note] = ()
+    former: Sequence[tuple[Mapping[str, int], Sequence[int]]] = ()
+    """Other (`places`, `texts`) with which the same lines may have been imported before."""
 
 
 def find(book: Workbook, told: Mapping[str, str] | None = None) -> Found:
     """Locate the statement table in a workbook. Raises `Refused` if there is none or more than one.
 
-    `told` maps headings by hand to `STATEMENT` keys; an empty key ignores the column.
+    `told` holds the user's choices, with `STATEMENT` keys.
     """
-    said = {normalize_heading(heading): key for heading, key in (told or {}).items()}
-    closest: list[str] = []
+    closest: list[Headings] = []
     for sheets in book.ways():
-        found = [(sheet, one) for sheet in sheets if (one := _on(sheet, said))]
-        if len(found) > 1:
-            found = [pair for pair in found if pair[1].rows] or found[:1]
-        require(len(found) <= 1, SEVERAL_SHEETS, sheets="、".join(sheet.name for sheet, _ in found))
-        if found:
-            return found[0][1]
-        closest = closest or next(filter(None, (_closest(sheet, said) for sheet in sheets)), [])
-    raise Refused(NO_HEADINGS, headings=closest)
+        choices = Choices.of(told).recall(sheets)
+        located = [_locate(sheet, choices) for sheet in headings.select_sheets(sheets, choices)]
+        whole = [at for at in located if _is_complete(at.places) or at.doubts]
+        if len(whole) > 1:
+            whole = [at for at in whole if any(map(any, at.sheet.rows[at.below :]))] or whole[:1]
+        best = max(whole or located, key=lambda at: len(at.places))
+        best = replace(
+            best,
+            layouts=tuple(
+                replace(one, has_hidden_rows=False) for one in headings.describe_sheets(sheets, best)
+            ),
+        )
+        if len(whole) > 1:
+            raise headings.refuse_several([at.sheet for at in whole], best.layouts)
+        if whole:
+            headings.require_no_doubts(best, STATEMENT)
+            # An HTML export puts the account in a table of its own.
+            beside = [sheet for sheet in sheets if sheet is not best.sheet and not sheet.typed]
+            with headings.offer_layouts(best.layouts):
+                return _extract(best, beside)
+        closest.append(best)
+    best = max(closest, key=lambda at: len(at.places))
+    raise Refused(NO_HEADINGS, headings=_list_unknown(best, best.written), layouts=best.layouts)
 
 
-def _closest(sheet: Sheet, said: Mapping[str, str]) -> list[str]:
-    """Return the unrecognised headings of the bank statement row that most resembles a heading row, for the user to
-    map; `said` holds earlier manual mappings.
-    """
-    known, best = 1, []
-    for row in sheet.rows[:HEADED_WITHIN]:
-        heading = [str(cell) for cell in row]
-        places, texts = _places(heading, said)
-        if len(places) + len(texts) > known:
-            known, best = len(places) + len(texts), _unknown(heading, {*places.values(), *texts}, said)
-    return best
+def _is_complete(places: Mapping[str, int]) -> bool:
+    """Return whether the columns give each line's date and amount."""
+    return "on" in places and guessing.has_amounts(places)
 
 
-def _unknown(heading: Sequence[str], known: Collection[int], said: Mapping[str, str]) -> list[str]:
-    """Return the headings that are not at a `known` position, mapped by hand in `said` or otherwise recognised."""
-    others = (text.clean_line(cell) for at, cell in enumerate(heading) if at not in known)
-    return [
-        name
-        for name in others
-        if normalize_heading(name) and normalize_heading(name) not in {*said, *NUMBERED, *_KNOWN}
-    ]
+def _list_unknown(at: Headings, among: Collection[int]) -> list[str]:
+    """Return the headings, of the columns `among`, that are neither read, ignored by hand nor otherwise known."""
+    settled = {*at.places.values(), *at.chosen}
+    names = (name for place, name in at.written.items() if place in among and place not in settled)
+    return [name for name in names if normalize_heading(name) not in {"", *NUMBERED, *_KNOWN}]
 
 
-def _on(sheet: Sheet, said: Mapping[str, str]) -> Found | None:
-    """Return the statement table on this sheet, or None if no row has date and amount headings.
+def _locate(sheet: Sheet, choices: Choices) -> Headings:
+    """Return the sheet's likeliest heading row with its columns."""
+    candidates = headings.list_candidates(sheet, Table(()), choices)
+    if choices.get_heading_row(sheet) is None:
+        rows = (at for at in sheet.top_rows if "on" in _places([str(cell) for cell in sheet.rows[at]], {})[0])
+        candidates += [
+            Headings(
+                sheet,
+                at,
+                at + 1,
+                {},
+                {n: as_text(cell) for n, cell in enumerate(sheet.rows[at]) if cell != ""},
+            )
+            for at in rows
+        ]
+    matched = (_match(at, choices) for at in candidates)
+    return max(matched, key=lambda at: (_is_complete(at.places), 2 * len(at.places) - len(at.guessed)))
 
-    Raises `Refused` if amounts are not in yuan or there are too many rows.
-    """
-    for at, heading in enumerate(sheet.rows[:HEADED_WITHIN]):
-        places, texts = _places([str(cell) for cell in heading], said)
-        if "on" not in places or not ({"out", "in"} <= places.keys() or "amount" in places):
+
+def _match(at: Headings, choices: Choices) -> Headings:
+    """Match a candidate heading row's columns: by choice, by known name, by wording, then by their cells."""
+    chosen = choices.match_columns(at.sheet.name, at.written)
+    sample = at.sheet.rows[at.below : at.below + SAMPLE_ROWS]
+    cells = guessing.sample_transactions([[as_text(cell) for cell in row[:WIDEST]] for row in sample])
+    names = {n: at.written.get(n, "") for n in range(max([*at.written, *cells], default=-1) + 1)}
+    worded = {n: guessing.read_wording(name) for n, name in names.items() if n not in chosen}
+    # Without its brackets, 交易金额(收入) would pass for the amount of every line.
+    sided = {
+        n
+        for n, key in worded.items()
+        if key in ("out", "in") and normalize_heading(names[n]) in COLUMNS["amount"]
+    }
+    places, texts = _places(["" if n in chosen or n in sided else name for n, name in names.items()], {})
+    places |= {f"text:{n}": n for n in texts}
+    places |= {f"text:{n}" if key == "text" else key: n for n, key in chosen.items() if key}
+    named = set(places)
+    free = {n for n in worded if n not in places.values() and normalize_heading(names[n]) not in NUMBERED}
+    rivals = _add_worded(at, places, {n: worded[n] for n in sorted(free) if worded[n]})
+    unknown = {
+        n for n in free - set(places.values()) if n in sided or normalize_heading(names[n]) not in _KNOWN
+    }
+    places |= guessing.guess_from_cells(places, unknown, cells)
+    bare = [n for n in worded if normalize_heading(names[n]) == "账号"]  # zh only
+    if bare == [places.get("number")] and _names_other(
+        {key: n for key, n in places.items() if key != "number"}
+    ):
+        places["own"] = places.pop("number")
+        places |= {key: n for n, key in worded.items() if key == "number"}
+    return replace(
+        at,
+        places=places,
+        written={n: f"@{letter(n)}" for n in places.values()} | dict(at.written),
+        chosen=chosen,
+        twice=tuple((n, places[key]) for n, key in chosen.items() if places.get(key, n) != n),
+        guessed=tuple(places.keys() - named),
+        doubts={
+            n: key for n, key in rivals.items() if key not in places and not guessing.has_amounts(places)
+        },
+        choices=choices,
+    )
+
+
+def _add_worded(at: Headings, places: dict[str, int], worded: Mapping[int, str]) -> dict[int, str]:
+    """Add to `places` the columns that their wording identifies; return the money columns that rival each other."""
+    rivals: dict[int, str] = {}
+    for key in [key for key in dict.fromkeys(worded.values()) if key not in places]:
+        fits = [n for n in worded if worded[n] == key]
+        if key == "text":
+            places |= {f"text:{n}": n for n in fits}
             continue
-        for place in (places[key] for key in ("out", "in", "amount", "balance") if key in places):
-            require(is_in_yuan(sheet, at, place), TEN_THOUSANDS, heading=heading[place])
-        units = at + 1 < len(sheet.rows) and is_units(sheet.rows[at + 1])
-        above = "\t".join(as_text(cell) for row in sheet.rows[:at] for cell in row)
-        count = sum(1 for row in sheet.rows[at + 1 :] if any(row))
-        require(count <= MOST, TOO_MANY_ROWS, rows=count, most=MOST)
-        lengths = {len(row) for row in sheet.rows[at + 1 :] if any(row)}
-        split = not sheet.typed and len(lengths) <= 1 < len(sheet.rows) - at - 1
-        width = (
-            0 if sheet.typed or (split and _ends_empty(sheet.rows[at + 1 :], len(heading))) else len(heading)
-        )
-        rows = [*_filled(sheet, at + 2 if units else at + 1)]
-        filled = {place for _, row in rows for place, cell in enumerate(row) if cell}
-        known = {*places.values(), *texts, *(set(range(len(heading))) - filled)}
-        unread = _unknown([str(cell) for cell in heading], known, said)
-        either_side = any(_OR_PAYER.search(str(cell)) for cell in heading)
-        return Found(
-            above, rows, places, texts, width, normalize_heading(heading[places["on"]]), unread, either_side
-        )
-    return None
+        if len(fits) > 1:  # banks export empty and duplicate columns; every row counts in telling them apart
+            rows = at.sheet.rows[at.below :]
+            contents = {
+                tuple(as_text(row[n]).lstrip("-0.") if n < len(row) else "" for row in rows): n
+                for n in fits[::-1]
+            }
+            fits = sorted(n for values, n in contents.items() if any(values)) or fits[:1]
+        if len(fits) == 1 or key not in guessing.MONEY:
+            places[key] = fits[0]
+        else:
+            rivals |= dict.fromkeys(fits, key)
+    return rivals
 
 
-def _ends_empty(rows: Sequence[Sequence[Value]], width: int) -> bool:
-    """Return whether every row is empty beyond the first `width` cells."""
-    return not any(any(row[width:]) for row in rows)
+def _extract(at: Headings, beside: Sequence[Sheet]) -> Found:
+    """Return the table below located headings. Raises `Refused` if it is not in yuan or has too many rows."""
+    sheet = at.sheet
+    for _, place in at.twice:
+        raise Refused(TWICE, heading=at.written[place])
+    for place in (at.places[key] for key in guessing.MONEY if key in at.places):
+        in_yuan = all(is_in_yuan(sheet, row, place) for row in range(at.first, at.below))
+        require(in_yuan, TEN_THOUSANDS, heading=at.written[place])
+    count = sum(1 for row in sheet.rows[at.below :] if any(row))
+    require(count <= MOST, TOO_MANY_ROWS, rows=count, most=MOST)
+    units = at.below < len(sheet.rows) and is_units(sheet.rows[at.below])
+    rows, notes = _apply_choices(at, [*_filled(sheet, at.below + units)])
+    heading = [str(cell) for cell in sheet.rows[at.first]]
+    titles = [*(row for one in beside for row in one.rows[:HEADED_WITHIN]), *sheet.rows[: at.first]]
+    places = {key: place for key, place in at.places.items() if ":" not in key}
+    texts = sorted(place for key, place in at.places.items() if ":" in key)
+    said = {normalize_heading(name): key for name, key in at.choices.items()}
+    former = [_places(heading, told) for told in ([{}, said] if said else [{}])]
+    return Found(
+        "\t".join(as_text(cell) for row in titles for cell in row),
+        rows,
+        places,
+        texts,
+        0 if sheet.typed else len(heading),
+        normalize_heading(at.written[places["on"]]),
+        _list_unknown(at, {place for _, row in rows for place, cell in enumerate(row) if cell.strip("-")}),
+        any(_OR_PAYER.search(cell) for cell in heading),
+        at.layouts,
+        [*list_mapping_notes(at.layouts, STATEMENT), *notes],
+        [one for one in former if one != (places, texts) or "other" in places],
+    )
+
+
+def _apply_choices(
+    at: Headings, rows: list[tuple[int, list[str]]]
+) -> tuple[list[tuple[int, list[str]]], list[Note]]:
+    """Leave out rows and replace values as the user chose; return the rows with notes on both.
+
+    Hidden rows are read: hiding a transaction does not undo it.
+    """
+    skipped = at.choices.list_skipped(at.sheet)
+    rows = [(number, row) for number, row in rows if number - 1 not in skipped]
+    hidden = [number for number, _ in rows if number - 1 in at.sheet.hidden or number - 1 in at.sheet.struck]
+    noted = ((SKIPPED, sorted(n + 1 for n in skipped)), (READ_ANYWAY, hidden))
+    notes = [Note(why, {"rows": format_rows(numbers)}) for why, numbers in noted if numbers]
+    for key in sorted(at.choices.values.keys() & at.places.keys()):
+        place, meanings, used = at.places[key], at.choices.values[key], {}
+        for _, row in rows:
+            if place < len(row) and (typed := row[place]) in meanings:
+                row[place] = used[typed] = meanings[typed]
+        notes += [
+            Note(REPLACED, {"column": at.written[place], "typed": old, "meant": new})
+            for old, new in used.items()
+        ]
+    return rows, notes
 
 
 def _filled(sheet: Sheet, start: int) -> Iterator[tuple[int, list[str]]]:

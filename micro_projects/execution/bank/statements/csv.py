@@ -7,6 +7,7 @@ balances, where present, are checked line by line.
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
@@ -14,20 +15,27 @@ from itertools import pairwise
 from unicodedata import normalize
 
 from micro_projects.execution.bank.rules import digits, says_sent_back
-from micro_projects.execution.bank.statements import columns
+from micro_projects.execution.bank.statements import columns, labels
 from micro_projects.execution.bank.statements.columns import COLUMNS, HEADED_WITHIN, NO_HEADINGS, TEXTS
+from micro_projects.execution.bank.statements.labels import YUAN
 from micro_projects.execution.bank.statements.rules import Line, Read, Statement, add_up
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.kernel.text import normalize_width
 from micro_projects.tables import Note, kinds, read_workbook
 from micro_projects.tables.columns import normalize_heading
-from micro_projects.tables.reading import UNREAD
-from micro_projects.tables.rows import Fault
+from micro_projects.tables.headings import offer_layouts
+from micro_projects.tables.reading import PASSED, UNREAD
+from micro_projects.tables.rows import Fault, format_rows
 
-__all__ = ["COLUMNS", "HEADED_WITHIN", "NO_HEADINGS", "TEXTS", "read"]
+__all__ = ["COLUMNS", "HEADED_WITHIN", "NO_HEADINGS", "TEXTS", "YUAN", "read"]
 
-YUAN = frozenset({"", "人民币", "人民币元", "CNY", "RMB", "156", "01"})  # zh only
+FOREIGN = Refusal(
+    "statement_not_in_yuan",
+    N_("币种是“%(typed)s”，只能导入人民币账户。"),
+    N_("请在网银里下载人民币账户的明细。"),
+    422,
+)
 NEEDS_BALANCES = Refusal(
     "needs_balances",
     N_("这个文件没有余额列，无法核对是否完整。"),
@@ -55,15 +63,13 @@ LOST_NUMBER = N_("对方账号被表格软件改成了“%(typed)s”，请直�
 TOO_WIDE = N_("这一行比列名多出几格：金额里的逗号把一格拆成了几格。请直接上传网银下载的原文件。")
 ZERO_LINES = N_("没有读第 %(rows)s 行：金额是 0。")
 OTHER_OWN = N_("同一个文件里有两个账户，请分开下载。")
+NO_OWN = N_("文件里没有找到本方账号，无法核对是哪个账户的对账单。请确认没有选错文件。")
 BREAKS = N_("余额与上一笔对不上，这中间可能少了一行或改动过。")
 
 _FOOT = re.compile(
     "[合总小累共]计|笔数|总额|本页|期初|期末|上期|承前|打印|制表|说明|提示|[Tt]otal"  # zh only
 )
 _CARRIED = re.compile("(?:期初|期末|上期|承前)(?:余额|结[余转存]|页|(?!\\w))")  # zh only
-_OWN = re.compile(
-    r"(?:账号|帐号|卡号|账户)\s*(?:\[[^\]]*\]\s*)?[:：]?\s*((?:[0-9]{2}-)?[0-9*][0-9* ]{9,39})"  # zh only
-)
 _DAY = re.compile(
     r"(\d{4})[-/.年](\d{1,2})[-/.月](\d{1,2})日?(?:[ T\-].*)?"  # zh only
     r"|(\d{4})(\d{2})(\d{2})(?:[ T]?\d{2}:?\d{2}.*)?"
@@ -72,7 +78,10 @@ _DAY_WITHIN = re.compile(r"(20\d{2})[-/.年]?(\d{1,2})[-/.月]?(\d{1,2})")  # zh
 _SCIENTIFIC = re.compile(r"\d(?:\.\d+)?E\+?\d+", re.IGNORECASE)
 _BELOW = re.compile(r"¥?-(\d[\d,.]*)|¥?\(¥?(\d[\d,.]*)\)|¥?(\d[\d,.]*)-")
 _SUMS = ("out", "in", "amount", "balance")
-_OUT, _IN = ("转出", *"借支付出往D-"), ("转入", "存入", *"贷收入进来C+")  # zh only
+_OUT, _IN = (
+    ("转出", "汇出", "取出", "取款", "减少", *"借支付出往D-"),
+    ("转入", "存入", "汇入", "存款", "增加", *"贷收入进来C+"),
+)  # zh only
 _MARK = re.compile(
     "([借贷][方记]?|[收支付]款?|[收转存]入|[支转付]出|支取|[出入进][账帐]?|[DC]R?|DEBIT|CREDIT|[+-])?"  # zh only
 )
@@ -105,39 +114,114 @@ def read(
     `columns.STATEMENT` keys.
     """
     found = columns.find(read_workbook(data), told)
-    return replace(_read(found, today, opening, closing), unread=found.unread)
+    with offer_layouts(found.layouts):
+        result = _read(found, today, opening, closing)
+    return replace(result, notes=(*found.notes, *result.notes), unread=found.unread, layouts=found.layouts)
 
 
 def _read(found: columns.Found, today: date, opening: Money | None, closing: Money | None) -> Read:
     """Convert a located table into a balance-checked statement, or into a list of faults."""
-    rows = _unsigned(_by_mark([*_without_feet(_rows(found), found.day)]), "out")
+    body = [*_without_feet(_rows(found), found.day)]
+    remarks = [row.line for row in body if _is_remark(row)]
+    rows = _unsigned(_by_mark([row for row in body if not _is_remark(row)]), "out")
+    transactions = {row.line for row in rows}
+    others = (
+        row
+        for number, row in found.rows
+        if number not in transactions and found.day not in map(normalize_heading, row)
+    )
+    around = "\t".join([found.above, *("\t".join(row) for row in others)])
+    currency = labels.find_foreign_currency(around)
+    require(not currency, FOREIGN, typed=currency[:40])
     lines, faults = [], [Fault(rows[0].line, NO_WAY)] if _says_no_way(rows) else []
     zero = [row.line for row in rows if _is_zero(row.cells)]
     for row in rows:
-        if row.line in zero:
+        if _is_zero(row.cells):
             continue
         try:
             lines.append(_line(row, today))
         except _Wrong as wrong:
-            faults.append(Fault(row.line, wrong.why, {"typed": wrong.typed[:40]} if wrong.typed else {}))
+            faults.append(_build_fault(row, wrong))
     own = {digits(row.cells["own"]): row.line for row in reversed(rows) if row.cells.get("own")}
     if len(own) > 1:
         faults.append(Fault(max(own.values()), OTHER_OWN))
+    labelled = labels.find_accounts(around)
+    if set(labelled[1:]) - set(labels.find_accounts(found.above)):  # a second account's lines follow
+        faults.append(Fault(0, OTHER_OWN))
     if faults:
         return Read(faults=tuple(sorted(faults, key=lambda fault: fault.line)))
-    above = _OWN.search(found.above)
-    account = next(iter(own), "") or (digits(above[1]) if above else "")
-    notes = (Note(ZERO_LINES, {"rows": "、".join(map(str, zero))}),) if zero else ()
-    if found.unread:
-        notes = (*notes, Note(UNREAD, {"heading": "、".join(name[:40] for name in found.unread)}))
+    account = next(filter(None, (*own, *labelled)), "")
+    possible = (
+        (zero, Note(ZERO_LINES, {"rows": format_rows(zero)})),
+        (remarks, Note(PASSED, {"rows": format_rows(remarks)})),
+        (found.unread, Note(UNREAD, {"heading": "、".join(name[:40] for name in found.unread)})),
+        (not account.strip("*"), Note(NO_OWN)),
+    )
+    notes = tuple(note for applies, note in possible if applies)
     if not lines:
         return Read((_quiet(found.above, today, opening, closing, account),), notes=notes)
     ordered, broken = _in_order(lines, _looks_turned(rows, lines[0], lines[-1], opening, closing))
     if broken:
         return Read(faults=(Fault(broken, BREAKS),))
-    made = replace(_between(ordered, opening, closing, account), either_side=found.either_side)
+    made = replace(
+        _between(ordered, opening, closing, account),
+        either_side=found.either_side,
+        former=tuple(_read_as_before(found, ordered)),
+    )
     add_up(made)
     return Read((made,), notes=notes)
+
+
+def _build_fault(row: _Row, wrong: _Wrong) -> Fault:
+    """Return a row's fault, as a question if the user can say what a direction or date means."""
+    facts = {"typed": wrong.typed[:40]} if wrong.typed else {}
+    if wrong.why == NO_WAY:
+        return Fault(row.line, NO_WAY, facts, "way", row.cells["way"], ("收入", "支出"))  # zh only
+    key = "on" if wrong.why in (BAD_DAY, DAY_COUNT, WHICH_DAY) and wrong.typed else ""
+    return Fault(row.line, wrong.why, facts, key, wrong.typed)
+
+
+def _read_as_before(found: columns.Found, lines: Sequence[Line]) -> Iterator[tuple[Line, ...]]:
+    """Yield the lines as they read without guessed or mapped columns, so that an earlier import is recognised."""
+    for places, texts in found.former:
+        rows = {row.line: row for row in _rows(replace(found, places=places, texts=texts))}
+        before = []
+        for line in lines:
+            row = rows[line.line]
+            side = "payee" if line.amount < ZERO else "payer"
+            name, number = _named(row.cells, side, f"{side}_number", number_first=False)
+            balance, serial = line.balance if "balance" in places else None, row.cells.get("serial", "")
+            before.append(
+                Line(line.line, line.on, line.amount, balance, name, _clean_number(number), row.text, serial)
+            )
+        yield tuple(before)
+
+
+def _clean_number(typed: str) -> str:
+    """Return a counterparty's account number as digits and asterisks, or "" if it is something else."""
+    number = digits(typed.replace(",", "").removesuffix(".0"))
+    return number if re.fullmatch(r"[0-9*]+", number) else ""
+
+
+def _is_remark(row: _Row) -> bool:
+    """Return whether a row has neither a date nor an amount, or starts with a label, and so is no transaction."""
+    if _DAY.fullmatch(row.cells["on"]):
+        return False
+    amounts = (kinds.compact(row.cells.get(column, "")) for column in ("out", "in", "amount"))
+    labelled = re.match(r"\D{2,20}[:：]", row.cells["first"]) and not row.cells["on"][:1].isdigit()
+    return bool(labelled) or not any(re.fullmatch(r"\D{0,4}\d[\d,.E+]*\D{0,2}", cell) for cell in amounts)
+
+
+def _is_split(row: Sequence[str], found: columns.Found, usual: int) -> bool:
+    """Return whether a stray comma shifted a row's cells, as opposed to commas that merely trail it."""
+    if not 0 < found.width < len(row):
+        return False
+    if any(row[found.width :]):
+        return True
+    sums = [found.places[column] for column in _SUMS if column in found.places]
+    thousands = any(re.fullmatch(r"\D?\d{1,3},\d{3}(?:\.\d+)?", ",".join(row[at : at + 2])) for at in sums)
+    at = found.places.get("number", len(row))
+    return len(row) > usual and (thousands or any(cell[:1].isalpha() for cell in row[at : at + 1]))
 
 
 def _quiet(above: str, today: date, opening: Money | None, closing: Money | None, own: str) -> Statement:
@@ -148,7 +232,9 @@ def _quiet(above: str, today: date, opening: Money | None, closing: Money | None
     """
     require(opening is not None and closing is not None, QUIET)
     assert opening is not None and closing is not None
-    days = [_as_date(match) for match in _DAY_WITHIN.finditer(normalize("NFKC", _OWN.sub("", above)))]
+    days = [
+        _as_date(match) for match in _DAY_WITHIN.finditer(labels.ACCOUNT.sub("", normalize("NFKC", above)))
+    ]
     named = sorted(day for day in days if day and day <= today)
     until = named[-1] if named else today.replace(day=1) - timedelta(days=1)
     made = Statement((), opening, closing, named[0] if named else until, until, own)
@@ -188,12 +274,14 @@ def _between(lines: Sequence[Line], opening: Money | None, closing: Money | None
 
 def _rows(found: columns.Found) -> Iterator[_Row]:
     """Yield each table row with its cells keyed by column, signs normalised and memo columns joined."""
+    lengths = Counter(len(row) for _, row in found.rows)
+    usual = next((length for length, count in lengths.most_common(1) if count > 1), 0)
     for number, row in found.rows:
         cells = {column: row[at] if at < len(row) else "" for column, at in found.places.items()}
         cells |= {column: _signed(cells[column]) for column in _SUMS if column in cells}
         words = dict.fromkeys(row[at] for at in found.texts if at < len(row) and row[at])
         first = next((cell for cell in row if cell), "")
-        wide = "1" if 0 < found.width < len(row) else ""
+        wide = "1" if _is_split(row, found, usual) else ""
         yield _Row(number, {**cells, "first": first, "wide": wide}, " ".join(words))
 
 
@@ -273,7 +361,7 @@ def _line(row: _Row, today: date) -> Line:
     cells = row.cells
     if cells["wide"]:
         raise _Wrong(TOO_WIDE)
-    if cells.get("currency", "").upper() not in YUAN:
+    if not labels.is_yuan(cells.get("currency", "")):
         raise _Wrong(NOT_YUAN, cells["currency"])
     serial = cells.get("serial", "")
     if _SCIENTIFIC.fullmatch(serial):
@@ -283,21 +371,20 @@ def _line(row: _Row, today: date) -> Line:
     name, number = _named(cells, *other)
     if _SCIENTIFIC.fullmatch(number):
         raise _Wrong(LOST_NUMBER, number)
-    number = digits(number.replace(",", "").removesuffix(".0"))
     return Line(
         row.line,
         _day(cells["on"], today),
         amount,
         _sum(cells["balance"]) if cells.get("balance") else None,
         name,
-        number if re.fullmatch(r"[0-9*]+", number) else "",
+        _clean_number(number),
         row.text,
         serial,
         amount > ZERO and says_sent_back(row.text),
     )
 
 
-def _named(cells: Mapping[str, str], name: str, number: str) -> tuple[str, str]:
+def _named(cells: Mapping[str, str], name: str, number: str, *, number_first: bool = True) -> tuple[str, str]:
     """Return the counterparty's (name, account number) from a bank statement row's cells.
 
     Falls back to the payer or payee columns keyed `name` and `number`, then to a combined cell.
@@ -305,6 +392,8 @@ def _named(cells: Mapping[str, str], name: str, number: str) -> tuple[str, str]:
     said = cells.get("name") or cells.get(name, ""), cells.get("number") or cells.get(number, "")
     if any(said) or not cells.get("other"):
         return said
+    if number_first and (leading := re.fullmatch(r"([0-9*]{8,34})[\s/|,，]*([^0-9*].*)", cells["other"])):
+        return leading[2].strip("/"), leading[1]
     both = re.fullmatch(r"(.*?)[\s/|,，]*([0-9*]{8,34})?", cells["other"])
     return (both[1], both[2] or "") if both else (cells["other"], "")
 

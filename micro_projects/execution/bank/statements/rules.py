@@ -5,13 +5,13 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date
 
 from micro_projects.execution.bank.rules import digits, plain_name
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
-from micro_projects.tables import Note
+from micro_projects.tables import Layout, Note
 from micro_projects.tables.rows import Fault
 
 NOT_BALANCED = Refusal(
@@ -54,6 +54,8 @@ class Statement:
     """The account number as written in the file, possibly masked with asterisks."""
     either_side: bool = False
     """Whether it has combined payee/payer columns, which older releases did not read (see `former_marks`)."""
+    former: tuple[tuple[Line, ...], ...] = field(default=(), compare=False)
+    """The same lines as they read without guessed or manually mapped columns."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +68,7 @@ class Read:
     """Warnings for the user, such as skipped rows."""
     unread: Sequence[str] = ()
     """Unrecognised headings of columns that contain data."""
+    layouts: Sequence[Layout] = field(default=(), compare=False)
 
 
 def add_up(statement: Statement) -> None:
@@ -119,11 +122,16 @@ def former_marks(of: Statement) -> list[list[str]]:
     """Return alternative fingerprint lists under which older releases may have stored these lines, having missed or
     misread the counterparty.
     """
+    plain = [marks(lines) for lines in of.former if lines != of.lines]
     if not of.either_side or all(line.serial for line in of.lines):
-        return []
+        return plain
     nameless = [replace(line, name="") for line in of.lines]
     others = [(nameless, ""), (nameless, of.account), (of.lines, "")]
-    return [marks(nameless), *(marks([replace(one, number=said) for one in lines]) for lines, said in others)]
+    return [
+        marks(nameless),
+        *(marks([replace(one, number=said) for one in lines]) for lines, said in others),
+        *plain,
+    ]
 
 
 @dataclass(frozen=True, slots=True)

@@ -35,9 +35,11 @@ from micro_projects.web.import_feedback import (
     FIRST,
     ColumnQuestions,
     build_column_questions,
+    format_faults,
     note,
     read_column_choices,
 )
+from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.paging import SIZE, after_id, page
 from micro_projects.web.transactions import begin_write
@@ -74,7 +76,7 @@ def new_statement(place: str) -> Any:
         today = now().astimezone(ZONE).date()
         read = statement_file.read(data, today, form.opening.data, form.closing.data, said)
         if read.faults:
-            faults = [line_words.fault(one) for one in read.faults]
+            faults = format_faults(read.faults, next((one.sheet for one in read.layouts if one.kind), ""))
             return _upload_page(
                 here, account, form, faults, build_column_questions(STATEMENT, read, said), token
             ), 422
@@ -90,6 +92,7 @@ def new_statement(place: str) -> Any:
         ask = build_column_questions(STATEMENT, refused, said)
         return _upload_page(here, account, form, (), ask, token), refused.refusal.status
     pending_files.drop(token)
+    remember_choices(STATEMENT, said)
     return redirect(url_for("bank.statement", place=place, number=number), 303)
 
 

@@ -1,4 +1,4 @@
-"""Pure parser for ISO 20022 camt.053 bank statements, versions .02 to .08.
+"""Pure parser for ISO 20022 camt.053 bank statements, versions .02 and later.
 
 https://www.iso20022.org/iso-20022-message-definitions (BankToCustomerStatement)
 """
@@ -24,7 +24,8 @@ from micro_projects.tables.rows import Fault
 from micro_projects.tables.workbook import LARGEST, TOO_BIG
 
 NAMESPACE = "urn:iso:std:iso:20022:tech:xsd:camt.053.001."
-VERSIONS = ("02", "03", "04", "05", "06", "07", "08")
+VERSIONS = tuple(f"{number:02}" for number in range(2, 100))
+"""Later versions only add elements, and the balance check catches a misreading."""
 NOT_CAMT = Refusal(
     "not_camt",
     N_("这个 XML 文件不是对账单（camt.053），没有导入。"),
