@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import sys
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
+from shlex import quote
 
 import click
 from flask import current_app
@@ -16,17 +18,21 @@ from micro_projects.community.people.activation import rules as code_rules
 from micro_projects.community.people.checks import require_own_key
 from micro_projects.community.people.role_conflict_queries import format_warnings
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.founding import actions, queries, telling
-from micro_projects.founding.plan import Plan
+from micro_projects.founding import actions, administrator, queries, rules, telling
+from micro_projects.founding.columns import COLUMNS
+from micro_projects.founding.plan import NO_DISTRICT, Plan
 from micro_projects.founding.reading import NO_TERM
-from micro_projects.founding.sheets import COLUMNS
 from micro_projects.founding.template import template
 from micro_projects.kernel import base32
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import LARGEST, read_workbook
 from micro_projects.web.context import now
+from micro_projects.web.errors import format_refusal
 from micro_projects.web.formatting import ZONE
+from micro_projects.web.import_commands import explain_refusal, suggest_flags
 from micro_projects.web.import_feedback import TOLD, told_in
+from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
 
@@ -45,9 +51,18 @@ from micro_projects.web.transactions import begin_write
 @click.option(
     "--term", default="", metavar="FROM-UNTIL", help="Default term of office, e.g. 2027.1.1-2029.12.31."
 )
+@click.option(
+    "--admin", default="", metavar="NAME[,PHONE]", help="The first administrator, if the workbook lists none."
+)
 @TOLD
 def found_command(
-    file: Path | None, empty: Path | None, yes: bool, district: str, term: str, columns: tuple[str, ...]
+    file: Path | None,
+    empty: Path | None,
+    yes: bool,
+    district: str,
+    term: str,
+    columns: tuple[str, ...],
+    admin: str = "",
 ) -> None:
     """Set up a district, or add areas, staff and council members, from a workbook (XLSX, XLS, ODS, CSV)."""
     if empty is not None:
@@ -60,9 +75,15 @@ def found_command(
     with file.open("rb") as opened:
         book = read_workbook(opened.read(LARGEST + 1), file.name)
     said = told_in(COLUMNS, columns)
-    plan, there = queries.planned(book, now(), district=district, term=term, told=said)
+    said = replace(said, values={**said.values, administrator.KEY: {"": admin}})
+    with explain_refusal(COLUMNS):
+        plan, there = queries.planned(book, now(), district=district, term=term, told=said)
     _show(plan, there)
-    if plan.faults:
+    nobody = not (plan.faults or queries.is_founded() or plan.administrators(now().astimezone(ZONE).date()))
+    if nobody:
+        click.echo(format_refusal(Refused(rules.NO_ADMINISTRATOR)), err=True)
+        click.echo(f"  --admin NAME[,PHONE]  {_(administrator.QUESTION)}", err=True)
+    if plan.faults or nobody:
         click.echo(_("什么也没有建立。改好以后再运行一次。"), err=True)
         sys.exit(2)
     if not yes and not click.confirm(_("这样对吗？")):
@@ -72,6 +93,7 @@ def found_command(
         click.echo(_("已经添加。"))
     else:
         _found(plan)
+    remember_choices(COLUMNS, said, plan.layouts)
 
 
 def _show(plan: Plan, there: int) -> None:
@@ -93,9 +115,26 @@ def _show(plan: Plan, there: int) -> None:
             click.echo(f"\n{title}", err=wrong)
             for line in said:
                 click.echo(f"  {line}", err=wrong)
-    if any(one.why == NO_TERM for one in plan.faults):
-        click.echo("  --term 2027.1.1-2029.12.31", err=True)
+    for line in _suggest_flags(plan):
+        click.echo(line, err=True)
     click.echo()
+
+
+def _suggest_flags(plan: Plan) -> list[str]:
+    """Return the flags that could settle the plan's faults, or read a sheet that was left out."""
+    settling = {NO_TERM: "--term 2027.1.1-2029.12.31", NO_DISTRICT: "--district NAME"}
+    flags = [settling.get(one.why, "--skip-row 'SHEET!ROWS'" if one.line else "") for one in plan.faults]
+    if plan.faults and plan.unread:
+        flags.append(f"--column HEADING=COLUMN  HEADING: {', '.join(plan.unread)}")
+    flags += [
+        f"--sheet {quote(f'{one.sheet}=KIND')}  KIND: places, staff, members"
+        for one in plan.layouts
+        if not one.kind
+    ]
+    return [
+        *suggest_flags(telling.build_questions(plan, {})),
+        *(f"  {flag}" for flag in dict.fromkeys(flags) if flag),
+    ]
 
 
 def _found(plan: Plan) -> None:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from micro_projects.community.people.role_conflicts import Conflict
 from micro_projects.community.places.naming import LEVELS, Key
 from micro_projects.kernel.refusal import N_
+from micro_projects.tables import Layout
 
 if TYPE_CHECKING:
     from micro_projects.founding.sheets import Listed
@@ -32,6 +33,10 @@ class Remark:
     line: int
     why: str
     facts: Mapping[str, Any] = field(default_factory=dict)
+    key: str = ""
+    """With `value` and `options`, the question that would settle a fault, as in `Fault`."""
+    value: str = ""
+    options: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,6 +103,8 @@ class Member:
     from_on: date
     until_on: date | None
     dated: bool = True
+    numbered: bool = True
+    """Whether the file gave the seat number; otherwise the member takes the first free seat."""
 
 
 AT_ONCE = 200
@@ -127,6 +134,7 @@ class Plan:
     """Existing communities, with the address and phone given in the file."""
     conflicts: Sequence[Conflict] = ()
     """Incompatible roles that somebody would hold; a warning, not a fault."""
+    layouts: Sequence[Layout] = ()
 
     @property
     def changes(self) -> bool:

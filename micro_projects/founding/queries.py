@@ -26,10 +26,10 @@ from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilSeat
 from micro_projects.extensions import db
-from micro_projects.founding import reading, rules, sheets
+from micro_projects.founding import administrator, reading, rules, sheets
 from micro_projects.founding.plan import Human, Member, Office, Plan, Remark
 from micro_projects.kernel.refusal import Refusal
-from micro_projects.tables import Workbook
+from micro_projects.tables import Choices, Workbook
 from micro_projects.web.formatting import ZONE
 
 district = places.district
@@ -66,6 +66,24 @@ def why_not_seated(seat: CouncilSeat, member: Member) -> Refusal | None:
     if vacancy is not None and seat_queries.running(vacancy.id) is not None:
         return seat_rules.BY_ELECTION_RUNS
     return seat_rules.SEAT_TAKEN if seat_queries.sits(seat.id, member.from_on, member.until_on) else None
+
+
+def _assign_free_seats(plan: Plan, where: Mapping[Key, Place]) -> Plan:
+    """Return the plan with each unnumbered member of an existing council on the first seat free for their term."""
+    there = seats({where[one.community].id for one in plan.members if one.community in where})
+    taken = {(one.community, one.number) for one in plan.members if one.numbered}
+    members = []
+    for one in plan.members:
+        number = one.number
+        if not one.numbered and one.community in where:
+            number = 1
+            while (one.community, number) in taken or (
+                (seat := there.get((where[one.community].id, number))) and why_not_seated(seat, one)
+            ):
+                number += 1
+            taken.add((one.community, number))
+        members.append(replace(one, number=number))
+    return replace(plan, members=members)
 
 
 def _with_seats(plan: Plan, where: Mapping[Key, Place]) -> Plan:
@@ -207,6 +225,9 @@ def planned(
     known = {key: place.code for key, place in there.items()}
     today = now.astimezone(ZONE).date()
     plan = reading.read(sheets.rows(book, told), known, today, district=district, term=term)
+    appointed = Choices.of(told).values.get(administrator.KEY, {}).get("")
+    if appointed and not there and not plan.faults:
+        plan = administrator.appoint(plan, appointed, today)
     other = [
         one
         for one in plan.contacts
@@ -214,4 +235,4 @@ def planned(
     ]
     plan, held = without_what_is_there(replace(plan, contacts=other), today)
     plan = replace(plan, conflicts=_find_role_conflicts(plan, there))
-    return _with_seats(plan, there), held
+    return _with_seats(_assign_free_seats(plan, there), there), held

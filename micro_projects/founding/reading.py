@@ -10,10 +10,14 @@ from datetime import date
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places.naming import Key, bare
 from micro_projects.founding import words
+from micro_projects.founding.areas import add_areas
+from micro_projects.founding.lines import OF_COMMUNITY
 from micro_projects.founding.plan import NO_DISTRICT, Human, Line, Member, Office, Plan, Remark
 from micro_projects.founding.sheets import Rows
-from micro_projects.founding.tree import Tree
+from micro_projects.founding.tree import NO_ABOVE, Tree
 from micro_projects.kernel.refusal import N_
+from micro_projects.tables.kinds import compact, says_none
+from micro_projects.tables.reading import GUESSED, RECALLED, REPLACED
 
 EVERYBODY = "全体居民"  # zh only
 
@@ -41,6 +45,10 @@ AS_TERM = N_("议事会成员没有写任期，按工作人员的任期算：%(f
 AS_DISTRICT = N_("表格的“区”一列写有“%(other)s”；那些辖区也都算在%(district)s里，不是的请从表格里删掉。")
 AS_JANUARY = N_("任期里的“%(day)s”算作1月；表格软件会把10月也存成这样，是10月的请连日子一起写。")
 AS_SEATS = N_("没有写明代表谁的席位，算作代表全体居民，由居民选举产生。")
+AS_NUMBERED = N_("没有写席位号的议事会成员，按表格里的顺序排席位。")
+_NO_NAME = N_("没有写姓名。")
+_NOWHERE = N_("没有写在哪个社区。")
+_NO_ROLE = N_("没有写职务。")
 FROM_TODAY = N_("管理员%(name)s的任期从今天开始算，否则没有人能进来办事。")
 NOT_YET = N_("%(count)d人的任期从%(from_on)s或更晚开始；在那以前可以登录，还不能办事。")
 OVER = N_("%(count)d人的任期在今天以前已经结束，不能凭它办事；请核对日期。")
@@ -70,29 +78,37 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
     """
     top = next((key for key in known if len(key) == 1), None) or _district(rows, district)
     if top is None:
-        return Plan((), faults=(Remark("", 0, NO_DISTRICT),), lists=rows.lists, unread=rows.unread)
+        return Plan(
+            (),
+            faults=(Remark("", 0, NO_DISTRICT),),
+            lists=rows.lists,
+            unread=rows.unread,
+            layouts=rows.layouts,
+        )
     tree = Tree(known)
     tree.add(top)
-    tree.read(rows.places, top)
+    add_areas(tree, rows, top)
     reader = _Reader(tree, top, today, term.strip(), founding=not known)
     reader.numbers = _numbers([*rows.staff, *rows.members])
-    for row in rows.staff:
+    for row in sorted(rows.staff, key=lambda row: "seated" in row.cells):
         reader.office(row)
-    for row in rows.members:
+    for row in sorted(rows.members, key=lambda row: not words.seat_number(row.cells.get("seat", ""))):
         reader.member(row)
     order = {line.sheet: n for n, line in enumerate((*rows.places, *rows.staff, *rows.members))}
     faults = [*rows.faults, *tree.faults, *reader.faults]
+    guesses = [one for one in rows.left_out if one.why in _READINGS]
     return Plan(
         top,
         tree.new,
         reader.offices,
         reader.members,
-        [*_other_districts(rows, top[0], tree.codes[top]), *_januaries(rows), *reader.understood()],
-        [*reader.left_out(rows), *rows.left_out, *tree.odd],
+        [*guesses, *_other_districts(rows, top[0], tree.codes[top]), *_januaries(rows), *reader.understood()],
+        [*reader.left_out(rows), *(one for one in rows.left_out if one.why not in _READINGS), *tree.odd],
         sorted(faults, key=lambda one: (order.get(one.sheet, 0), one.line)),
         rows.lists,
         rows.unread,
         tree.contacts,
+        layouts=rows.layouts,
     )
 
 
@@ -102,10 +118,12 @@ def _district(rows: Rows, given: str) -> Key | None:
     """
     if given.strip():
         return (given.strip(),)
-    named = [row.cells.get("district", "") for row in rows.places]
+    named = [row.cells.get("district", "") for row in (*rows.places, *rows.staff, *rows.members)]
     named += [row.cells.get("place", "") for row in rows.staff]
     fits = (name for name in named if re.fullmatch(r"\w{1,12}(?<!社)区|\w{1,12}[县市]", name))  # zh only
-    name = next(fits, rows.title)
+    offices = (row.cells.get(key, "") for row in (*rows.staff, *rows.places) for key in ("place", "parent"))
+    within = (words.split_path(office).get("district") for office in offices)
+    name = next(fits, rows.title) or next(filter(None, within), "")
     return (name,) if name else None
 
 
@@ -155,6 +173,8 @@ class _Reader:
         self._names: dict[str, tuple[str, int]] = {}
         self._seen: dict[object, int] = {}
         self._from_today: list[Remark] = []
+        self._options: dict[tuple[str, Key], list[str]] = {}
+        self._next_seat: dict[Key, int] = {}
         self._assumed: words.Term | None = None
         self._beside = Line("", 0, {"term": term})
         """A pseudo-row holding the default term entered alongside the file."""
@@ -172,6 +192,8 @@ class _Reader:
         """
         name, number, phone = (row.cells.get(key, "") for key in ("name", "national_id", "phone"))
         number = number or self.numbers.get((name, phone), "")
+        if not name:
+            self._fault(row, _NO_NAME)
         if not number and not phone:
             self._fault(row, _WHO)
         before, at = self._names.setdefault(number or f"{name} {phone}", (name, row.line))
@@ -179,13 +201,37 @@ class _Reader:
             self._fault(row, _TWO_NAMES, other=at)
         return Human(name, number, phone)
 
-    def _place(self, row: Line, typed: str, under: Key = ()) -> Key | None:
-        """Return the key of the area named `typed` below `under`, or record a fault and return None."""
-        found = self.tree.find(typed, under)
-        if isinstance(found, Remark):
-            self._fault(row, found.why, **found.facts)
+    def _ask(self, row: Line, key: str, options: Sequence[str], why: str, **facts: object) -> None:
+        """Record a fault that the user can settle by saying what the cell in the column `key` means."""
+        self.faults.append(Remark(row.sheet, row.line, why, facts, key, row.cells.get(key, ""), options))
+
+    def _place(self, row: Line, key: str, under: Key = ()) -> Key | None:
+        """Return the area below `under` that the column `key` names, or record a fault and return None."""
+        typed = row.cells.get(key, "")
+        found = self.tree.find(typed, under) if typed else Remark("", 0, _NOWHERE)
+        if not isinstance(found, Remark):
+            return found
+        if (key, under) not in self._options:
+            depths = {"subdistrict": (1, 2), "community": (3,), "grid": (4,)}.get(key, (1, 2, 3))
+            self._options[key, under] = self.tree.list_names(under, depths)
+        if len(self.tree.codes) == 1 and key == "community" and typed:
+            self._ask(row, "subdistrict", (), NO_ABOVE, place=typed[:40])
+        else:
+            self._ask(row, key, self._options[key, under], found.why, **found.facts)
+        return None
+
+    def _workplace(self, row: Line, *, local: bool) -> Key | None:
+        """Return the most specific area in a person's row, or else the district unless the role is `local`."""
+        cells = row.cells
+        street = self._place(row, "subdistrict") if cells.get("subdistrict") else self.top
+        if street is None:
             return None
-        return found
+        if cells.get("place") and not cells.get("community"):
+            department = (
+                len(street) > 1 and not local and isinstance(self.tree.find(cells["place"], street), Remark)
+            )
+            return street if department else self._place(row, "place", street)
+        return self._place(row, "community", street) if cells.get("community") or local else street
 
     def _says_term(self, row: Line) -> Line:
         """Return the setup workbook row that supplies the term of office: `row` if it has one, otherwise the
@@ -196,13 +242,16 @@ class _Reader:
     def _term(self, row: Line) -> words.Term | None:
         """Parse the row's term, recording a fault if it is invalid. Returns None if the row has no term."""
         first = _first(row)
-        last = row.cells.get("until", "")
+        last = "" if says_none(compact(row.cells.get("until", ""))) else row.cells["until"]
         if not first and not last:
             return None
         if words.is_open(first) and not last:
             return words.Term(self.today, None)
         term = words.term(first, last)
-        if term is None:
+        if term is None and row is not self._beside:
+            key = "until" if last and words.term(first) else "term" if row.cells.get("term") else "from"
+            self._ask(row, key, (), _TERM, term=f"{first} {last}".strip()[:40])
+        elif term is None:
             self._fault(row, _TERM, term=f"{first} {last}".strip()[:40])
         elif term.until_on is not None and term.until_on <= term.from_on:
             self._fault(row, _BACKWARDS)
@@ -211,15 +260,19 @@ class _Reader:
     def office(self, row: Line) -> None:
         """Add the staff role described by a row, or record its faults."""
         who, title = self._human(row), row.cells.get("role", "")
-        place = self._place(row, row.cells.get("place", ""))
+        place = self._workplace(row, local=words.role(title, "") in OF_COMMUNITY)
+        if place and len(place) == 3 and row.cells.get("grid") and "网格" in title:  # zh only
+            place = self._place(row, "grid", place)
         role = words.role(title, _level(place or self.top))
         if role is None:
-            known = "、".join(ROLES[key] for key in ROLES if key not in _ELSEWHERE)
-            self._fault(row, _ROLE, role=title[:40], known=known)
+            known = [ROLES[key] for key in ROLES if key not in ("supervisor", "contractor")]
+            self._ask(
+                row, "role", known, _ROLE if title else _NO_ROLE, role=title[:40], known="、".join(known)
+            )
         elif role in _ELSEWHERE:
             self._fault(row, _ELSEWHERE[role], role=title[:40])
         says = self._says_term(row)
-        term = self._term(says)
+        term = self._term(says) or (self._usual(place) if "seated" in row.cells else None)
         if term is None:
             self._fault(row, NO_TERM)
         if place is None or role is None or term is None:
@@ -228,6 +281,8 @@ class _Reader:
         if self.founding and role == "admin" and place == self.top and term.from_on > self.today:
             self._from_today.append(Remark(row.sheet, row.line, FROM_TODAY, {"name": who.name}))
             term, dated = term._replace(from_on=self.today), False
+        if "seated" in row.cells and (who.same, role, place) in self._seen:
+            return
         at = self._seen.setdefault((who.same, role, place), row.line)
         if at != row.line:
             self._fault(row, _HELD_TWICE, other=at)
@@ -236,19 +291,21 @@ class _Reader:
     def member(self, row: Line) -> None:
         """Add the council member and seat described by a row, or record its faults."""
         who, cells = self._human(row), row.cells
-        place = self._place(row, cells.get("community", ""))
+        place = self._workplace(row, local=True)
         number = words.seat_number(cells.get("seat", ""))
-        if number is None:
-            self._fault(row, _NUMBER, seat=cells.get("seat", "")[:40])
+        numbered = number is not None
+        if not numbered and re.fullmatch(r"第.*席|[-\d.]*\d", cells.get("seat", "")):  # zh only
+            self._ask(row, "seat", (), _NUMBER, seat=cells["seat"][:40])
         says = self._says_term(row)
         written = self._term(says)
         term = written or self._usual(place)
         if term is None:
             self._fault(row, NO_TERM)
-        if place is None or number is None or term is None:
+        if place is None or term is None:
             return
         if len(place) != 3:
             return self._fault(row, _NOT_COMMUNITY, place=place[-1])
+        number = number or self._take_seat(place)
         for what, why in (((place, number), _TAKEN), ((place, who.same), _SEATED_TWICE)):
             at = self._seen.setdefault(what, row.line)
             if at != row.line:
@@ -258,7 +315,15 @@ class _Reader:
         kind = "grid" if grid else words.seat_kind(name)
         named = grid[-1] if grid else name or EVERYBODY
         dated = not words.is_open(_first(says)) if written else self._is_written(term)
-        self.members.append(Member(who, place, number, kind, named, grid, "elected", *term, dated))
+        self.members.append(Member(who, place, number, kind, named, grid, "elected", *term, dated, numbered))
+
+    def _take_seat(self, community: Key) -> int:
+        """Return the lowest seat number that no row has taken in the community."""
+        number = self._next_seat.get(community, 1)
+        while (community, number) in self._seen:
+            number += 1
+        self._next_seat[community] = number
+        return number
 
     def _is_written(self, term: words.Term) -> bool:
         """Return whether some staff row of the setup workbook explicitly gives this term of office."""
@@ -266,8 +331,8 @@ class _Reader:
 
     def _grid(self, row: Line, community: Key, name: str) -> Key | None:
         """Return the key of the grid that a seat represents, from the grid column or the seat's name, or None."""
-        if typed := row.cells.get("grid", ""):
-            return self._place(row, typed, community)
+        if row.cells.get("grid", ""):
+            return self._place(row, "grid", community)
         found = self.tree.find(name, community) if name else None
         return found if isinstance(found, tuple) and len(found) == 4 else None
 
@@ -291,6 +356,8 @@ class _Reader:
         ]
         if self._assumed is not None:
             said.append(Remark("", 0, AS_TERM, _days(self._assumed)))
+        if not all(member.numbered for member in self.members):
+            said.append(Remark("", 0, AS_NUMBERED))
         if any(member.name == EVERYBODY for member in self.members):
             said.append(Remark("", 0, AS_SEATS))
         every: list[Office | Member] = [*self.offices, *self.members]
@@ -317,6 +384,7 @@ class _Reader:
         ]
 
 
+_READINGS = (GUESSED, RECALLED, REPLACED)
 _ELSEWHERE = {"council_member": _SEAT, "supervisor": _LATER, "contractor": _LATER}
 
 

@@ -21,7 +21,7 @@ WRONG_WORKBOOK = Refusal(
 NO_ADMINISTRATOR = Refusal(
     "no_administrator",
     N_("没有写现在谁是这个区的管理员；没有管理员，谁也进不来。"),
-    N_("请在工作人员里加一行：职务写“管理员”，所在单位写区的名称，任期要还没有结束。"),
+    N_("请指定一个人当管理员，不用改表格。"),
     422,
 )
 NOTHING_NEW = Refusal(

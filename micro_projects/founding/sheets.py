@@ -1,16 +1,33 @@
-"""Pure recognition of a setup workbook's three tables by their headings: areas, staff and council members."""
+"""Pure recognition of a setup workbook's areas, staff and council members, on one sheet or several."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
+from micro_projects.founding import blocks, lines, words
+from micro_projects.founding.columns import COLUMNS
 from micro_projects.founding.plan import Line, Remark
 from micro_projects.founding.rules import NOT_FILLED
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.tables import Column, Read, Sheet, Table, Workbook, kinds, read
+from micro_projects.tables import (
+    Choices,
+    Column,
+    Layout,
+    Note,
+    Read,
+    Sheet,
+    Table,
+    Workbook,
+    headings,
+    kinds,
+)
+from micro_projects.tables.choices import READ
 from micro_projects.tables.columns import normalize_heading
+from micro_projects.tables.headings import Headings
+from micro_projects.tables.reading import NO_ROWS, PASSED, read_below
+from micro_projects.tables.rows import format_rows
 
 PLACES = Table(
     (
@@ -69,12 +86,7 @@ LISTS = {
     "staff": ("工作人员", STAFF),
     "places": ("辖区", PLACES),
 }  # zh only
-"""Each table with its sheet name in the template, the most distinctive headings first."""
-
-COLUMNS = Table(tuple({c.key: c for name in reversed(LISTS) for c in LISTS[name][1].columns}.values()))
-"""All distinct columns of the three tables, to which a user can map a heading by hand."""
-
-_NAME = _PERSON[0].heading
+"""The template's tables with their sheet names. Files are read with the more lenient `COLUMNS`."""
 
 GUIDE = "填写说明"  # zh only
 """The name of the template's instructions sheet."""
@@ -82,16 +94,15 @@ GUIDE = "填写说明"  # zh only
 NO_LIST = Refusal(
     "no_list",
     N_("没有认出这个表格里列的是什么。"),
-    N_(
-        "请用样表的列名。辖区：街道、社区、网格；工作人员：姓名、职务、所在单位；议事会成员：社区、姓名、席位。"
-    ),
+    N_("请说明每张表列的是什么、哪一列是什么，或者改用样表。"),
     422,
 )
 NOT_READ = N_("没有读“%(sheet)s”这个工作表：它的列名不是辖区、工作人员或者议事会成员的。")
 OF_PEOPLE = N_(
     "有“姓名”一列，像是人员名单：只读了里面的辖区，人员、地址和电话都没有登记。"
-    "工作人员要有职务、所在单位两列；议事会成员要有席位一列。"
+    "要登记人员，请说明这张表列的是工作人员还是议事会成员。"
 )
+NO_NAMES = N_("没有认出哪一列是姓名，请说明。")
 
 
 class Listed(NamedTuple):
@@ -116,86 +127,101 @@ class Rows(NamedTuple):
     lists: Sequence[Listed] = ()
     unread: Sequence[str] = ()
     """Unrecognised column headings."""
+    layouts: Sequence[Layout] = ()
 
 
 def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
-    """Read all of a workbook's area, staff and member tables.
+    """Read all of a workbook's area, staff and member tables; `told` holds the user's choices.
 
-    Raises `Refused` if there are none. `told` maps headings to column keys by hand.
+    Raises `Refused` if there are none.
     """
+    located = max(
+        (_locate(sheets, told) for sheets in book.ways()), key=lambda way: sum(len(at.places) for at in way)
+    )
+    layouts = [replace(headings.describe(at), kind=_choose_kind(at)) for at in located]
     found: dict[str, list[Line]] = {name: [] for name in LISTS}
-    empty = False
     left_out: list[Remark] = []
     faults: list[Remark] = []
     lists: list[Listed] = []
     unread: list[str] = []
-    for at, one in _apart(book):
-        known = _known(one, told or {})
-        if isinstance(known, list):
-            left_out.append(Remark("", 0, NOT_READ, {"sheet": at}))
-            unread += known
-        if not isinstance(known, tuple):
-            empty = empty or isinstance(known, str)
+    for at, layout in zip(located, layouts, strict=True):
+        sheet, kind = layout.sheet, layout.kind
+        if not kind:
+            left_out.append(Remark("", 0, NOT_READ, {"sheet": sheet}))
+            unread += [column.label for column in layout.columns if not column.key]
             continue
-        name, lines = known
-        lists.append(Listed(at, name, lines))
-        unread += lines.unread
-        own: dict[str, str] = {}
-        if name == "places" and _NAME in map(normalize_heading, lines.unread):
-            # a community's contact details are public, but these may be personal
-            own = {"address": "", "phone": ""}
-            left_out.append(Remark(at, 0, OF_PEOPLE))
-        found[name] += [Line(at, row.line, {**row.cells, **own}) for row in lines.rows]
-        left_out += [Remark(at, 0, note.why, note.facts) for note in lines.notes]
-        faults += [Remark(at, fault.line, fault.why, fault.facts) for fault in lines.faults]
-    require(any(found.values()) or faults, NOT_FILLED if empty else NO_LIST, headings=unread)
+        sections = lines.find_sections(at)
+        with headings.offer_layouts(layouts):
+            table = _read_table(replace(at, layouts=(layout,)), sections)
+        if table is None:
+            continue
+        lists.append(Listed(sheet, kind, table))
+        unread += table.unread
+        if kind == "places" and "姓名" in map(normalize_heading, at.written.values()):  # zh only
+            table = replace(table, rows=[replace(row, cells={**row.cells, "name": ""}) for row in table.rows])
+            left_out.append(Remark(sheet, 0, OF_PEOPLE))
+        elif kind != "places" and at.places.keys().isdisjoint(("name", "area")):
+            faults.append(Remark(sheet, 0, NO_NAMES))
+        for name, line in lines.read_lines(at, table, kind, sections):
+            found[name].append(line)
+        left_out += [Remark(sheet, 0, note.why, note.facts) for note in table.notes]
+        faults += [Remark(sheet, one.line, one.why, one.facts, one.key, one.value) for one in table.faults]
+    empty = any(layout.kind for layout in layouts)
+    require(any(found.values()) or faults, NOT_FILLED if empty else NO_LIST, headings=unread, layouts=layouts)
     return Rows(
         **found,
         left_out=left_out,
         faults=faults,
-        title=_titled(book.sheets),
+        title=_find_district(located),
         lists=lists,
         unread=list(dict.fromkeys(unread)),
+        layouts=layouts,
     )
 
 
-def _apart(book: Workbook) -> Iterator[tuple[str, Workbook]]:
-    """Yield (sheet name, single-sheet workbook) for each non-empty sheet except the instructions."""
-    if not book.sheets:
-        yield "", book
-    for sheet in book.sheets:
-        if sheet.name != GUIDE and any(any(row) for row in sheet.rows):
-            yield sheet.name, Workbook((sheet,))
+def _locate(sheets: Sequence[Sheet], told: Mapping[str, str] | None) -> list[Headings]:
+    """Return the headings of each table in the workbook, except the template's instructions."""
+    tables = [
+        block
+        for sheet in sheets
+        if sheet.name != GUIDE and sheet.top_rows
+        for block in blocks.split_blocks(sheet)
+    ]
+    names = [table.name for table in tables]
+    require(Choices.of(told).sheets.keys() <= set(names), headings.NO_SHEET, sheets="、".join(names))
+    choices = Choices.of(told).recall(tables)
+    return [blocks.locate_columns(table, choices) for table in tables]
 
 
-def _known(book: Workbook, told: Mapping[str, str]) -> tuple[str, Read] | str | list[str]:
-    """Identify which setup table (areas, staff or council members) a single-sheet workbook holds, and return (table
-    name, parsed rows).
+def _choose_kind(at: Headings) -> str:
+    """Return what the user said a table lists, or else what its columns suggest."""
+    chosen = at.choices.sheets.get(at.sheet.name, "" if READ in at.choices.sheets.values() else READ)
+    chosen = next((key for key, (name, _) in LISTS.items() if name == chosen), chosen)
+    return chosen if chosen in ("", *LISTS) else blocks.classify(at)
 
-    Returns only the name if the table has no rows, or the list of unrecognised headings if it is none of the
-    tables.
-    """
-    strange: list[list[str]] = []
-    for name, (_, table) in LISTS.items():
-        said = {h: key for h, key in told.items() if key in ("", *table.by_key)}
-        # the form preselects "ignore" for the name column, but the rows still list people
-        if name == "places":
-            said = {h: key for h, key in said.items() if key or normalize_heading(h) != _NAME}
-        try:
-            return name, read(book, table, said)
-        except Refused as refused:
-            if refused.refusal.code == "no_lines":
-                return name
-            if refused.refusal.code != "no_column":
-                raise
-            strange += [refused.facts["headings"]] if "headings" in refused.facts else []
+
+def _read_table(at: Headings, sections: Mapping[int, str]) -> Read | None:
+    """Parse a table's rows apart from its subheadings; None if it has none."""
+    headings.require_no_doubts(at, COLUMNS)
+    records = [() if number in sections else row for number, row in enumerate(at.sheet.rows)]
+    try:
+        table = read_below(replace(at, sheet=replace(at.sheet, rows=records)), COLUMNS)
+    except Refused as refused:
+        if refused.refusal is NO_ROWS:
+            return None
+        raise
+    remarks = [number + 1 for number, text in sections.items() if not words.find_areas(text)]
     return (
-        [heading for heading in strange[0] if all(heading in others for others in strange)] if strange else []
+        replace(table, notes=[*table.notes, Note(PASSED, {"rows": format_rows(remarks)})])
+        if remarks
+        else table
     )
 
 
-def _titled(sheets: Sequence[Sheet]) -> str:
-    """Return the district name with which a sheet title begins, or an empty string."""
-    titles = (str(cell) for sheet in sheets for row in sheet.rows[:3] for cell in row)
-    found = (re.match(r"\w{1,6}?(?<!社)区(?=\w{4})", title) for title in titles)  # zh only
-    return next((match[0] for match in found if match), "")
+def _find_district(located: Sequence[Headings]) -> str:
+    """Return the district named in a title, a cell above a table, a sheet's name or a cover sheet; else ""."""
+    titles = [title for at in located for title in blocks.list_titles(at)]
+    covers = (at.sheet for at in located if not blocks.classify(at))
+    titles += [str(cell) for sheet in covers for row in sheet.rows[:10] for cell in row]
+    names = (words.find_areas(title).get("district", "") for title in titles)
+    return next((name for name in names if name and name not in COLUMNS.names), "")

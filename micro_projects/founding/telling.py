@@ -2,14 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from flask_babel import gettext as _
 
 from micro_projects.community.people.rules import ROLES
+from micro_projects.founding import administrator
+from micro_projects.founding.columns import COLUMNS
 from micro_projects.founding.plan import NewPlace, Plan, Remark
 from micro_projects.founding.reading import NO_TERM
+from micro_projects.kernel.refusal import Refused
+from micro_projects.tables.rows import Fault
+from micro_projects.web.import_feedback import locate_message
+from micro_projects.web.import_questions import ColumnQuestions, ValueQuestion, build_column_questions
 
 MOST = 200
 """The maximum number of invalid rows listed. Any invalid row rejects the whole file."""
@@ -22,16 +29,33 @@ def remark(one: Remark) -> str:
     }
     why = _(one.why)
     why = why % facts if facts else why
-    if one.line and one.sheet:
-        return str(_("“%(sheet)s”第 %(line)d 行：%(why)s", sheet=one.sheet, line=one.line, why=why))
-    if one.sheet:
-        return str(_("“%(sheet)s”：%(why)s", sheet=one.sheet, why=why))
-    return str(_("第 %(line)d 行：%(why)s", line=one.line, why=why)) if one.line else why
+    return locate_message(why, [one.line], one.sheet)
 
 
 def remarks(many: Iterable[Remark]) -> list[str]:
-    """Return the remarks as translated text, without duplicates."""
-    return list(dict.fromkeys(remark(one) for one in many))
+    """Return the remarks as translated text, one line for all the rows of a sheet that have the same remark."""
+    rows: dict[tuple[str, str], list[int]] = {}
+    for one in many:
+        rows.setdefault((one.sheet, remark(replace(one, sheet="", line=0))), []).append(one.line)
+    return [locate_message(why, lines, sheet) for (sheet, why), lines in rows.items()]
+
+
+def build_questions(
+    found: Plan | Refused, told: Mapping[str, str], *, needs_administrator: bool = False
+) -> ColumnQuestions | None:
+    """Return what the user can change about a workbook, including who is administrator if it names nobody."""
+    plan = found if isinstance(found, Plan) else Plan(())
+    wrong = [Fault(one.line, one.why, one.facts, one.key, one.value, one.options) for one in plan.faults]
+    asked = build_column_questions(COLUMNS, found, told, wrong)
+    if asked is None:
+        return None
+    values = list(asked.values)
+    answer = asked.choices.values.get(administrator.KEY, {}).get("", "")
+    if needs_administrator or answer:
+        names = list(dict.fromkeys(one.who.name for one in plan.offices))[:MOST]
+        values.insert(0, ValueQuestion(administrator.KEY, "", "", names, answer, _(administrator.QUESTION)))
+    kinds = [("places", _("辖区")), ("staff", _("工作人员")), ("members", _("议事会成员"))]
+    return replace(asked, values=values, kinds=kinds, blocked=asked.blocked or needs_administrator)
 
 
 def faults(many: Sequence[Remark]) -> list[str]:

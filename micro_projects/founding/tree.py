@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from micro_projects.community.places.naming import LEVELS, Key, Names, usual
-from micro_projects.founding import names
+from micro_projects.community.places.naming import LEVELS, Key, Names, shorten_grid, usual
+from micro_projects.founding import names, words
 from micro_projects.founding.plan import Line, NewPlace, Remark
 from micro_projects.kernel.refusal import N_
 
@@ -25,6 +25,7 @@ CODE_TAKEN = N_("辖区编号“%(code)s”已经是“%(place)s”的了。")
 ODD_CODE = N_("编号“%(code)s”没有采用：它要用在网址和文件号里，请写成 %(example)s 这样；现在按名称的拼音编。")
 _CODES = ("LJ", "WJ", "WJ-LY", "WJ-LY-G1")
 """Example codes, by level."""
+_OFFICE = re.compile("(?:[局办科所站室部]|中心|政府|党委|[委员事]会|本级|机关)$")  # zh only
 _NAME = re.compile(r"[^\W_][\w·（）()\-#]{0,39}")
 
 
@@ -50,6 +51,8 @@ def _is_code(typed: str, depth: int) -> bool:
 
 def _usual(key: Key) -> Key:
     """Return the key with its last name normalised, so that different spellings compare equal."""
+    if len(key) == 4:
+        return (*key[:-1], shorten_grid(key[3], key[2]))
     return (*key[:-1], usual(LEVELS[len(key) - 1], key[-1]))
 
 
@@ -65,7 +68,7 @@ class Tree:
         """Notes about supplied codes that could not be used."""
         self.contacts: list[NewPlace] = []
         """Existing communities, with the address and phone given in the file."""
-        self._at: dict[Key, int] = {}
+        self._at: dict[tuple[str, Key], int] = {}
         self._taken = {code: key for key, code in reversed(self.codes.items())}
         self._homes: dict[str, dict[Key, int]] = {}
         """Community name -> its keys in the file, each with its first row number."""
@@ -91,24 +94,18 @@ class Tree:
             self.new.append(NewPlace(one, chosen, names.english(level, one[-1]), *more))
 
     def read(self, lines: Iterable[Line], district: Key) -> None:
-        """Add the areas in these rows under `district`.
-
-        A blank subdistrict or community cell repeats the one above.
-        """
-        street, community = "", ""
+        """Add the areas in these rows under `district`."""
         grids: dict[Key, list[Line]] = {}
         there = {key: NewPlace(key, code, "") for key, code in self.codes.items() if len(key) == 3}
         for row in lines:
             cells = row.cells
-            if cells.get("subdistrict") and cells["subdistrict"] != street:
-                street, community = cells["subdistrict"], ""
-            community = cells.get("community") or community
+            street, community = cells.get("subdistrict", ""), cells.get("community", "")
             key = self._meant(district, filter(None, (street, community, cells.get("grid", ""))))
             if _is_code(cells.get("code", ""), len(key)):
                 self._sure.add(key)
             if len(key) == len(district) or self._wrong(row, key, street, community):
                 continue
-            self._at[key] = row.line
+            self._at[row.sheet, key] = row.line
             if len(key) >= 3:
                 self._homes.setdefault(key[2], {}).setdefault(key[:3], row.line)
             code = "" if key in self.codes else self._code(row, len(key))
@@ -124,6 +121,20 @@ class Tree:
         # A community's contact details are inferred only if the file lists all its grids.
         whole = {key: rows for key, rows in grids.items() if len(rows) == every[key]}
         self.contacts = [_reached(one, whole.get(key, ())) for key, one in there.items()]
+
+    def add_implied(self, district: Key, path: Sequence[str], closed: Container[int]) -> None:
+        """Add the areas on a path named beside a person, except at the `closed` depths."""
+        key = self._meant(district, path)
+        for depth in range(2, len(key) + 1):
+            if key[:depth] not in self.codes and (depth in closed or not _NAME.fullmatch(key[depth - 1])):
+                return
+            self.add(key[:depth])
+
+    def list_names(self, under: Key, depths: Container[int]) -> list[str]:
+        """Return an unambiguous name for each area of these depths below `under`."""
+        keys = [key for key in self.codes if len(key) in depths and key[: len(under)] == under]
+        counts = Counter(key[-1] for key in keys)
+        return [key[-1] if counts[key[-1]] == 1 else "".join(key[-2:]) for key in keys]
 
     def _meant(self, key: Key, below: Iterable[str]) -> Key:
         """Return the key reached by following the names `below` from `key`, resolving variant spellings of known
@@ -164,9 +175,13 @@ class Tree:
         if bad is not None:
             return fault(TOO_LONG, place=bad[:40])
         if (row.cells.get("grid") and not community) or (community and not street):
-            return fault(NO_ABOVE, place=key[-1])
-        if key in self._at:
-            return fault(TWICE, place=key[-1], other=self._at[key])
+            missing = "subdistrict" if community else "community"
+            self.faults.append(
+                Remark(row.sheet, row.line, NO_ABOVE, {"place": community or key[-1]}, missing)
+            )
+            return True
+        if (row.sheet, key) in self._at and len(key) > 2 and "name" not in row.cells:
+            return fault(TWICE, place=key[-1], other=self._at[row.sheet, key])
         if community:
             for other, line in self._homes.get(key[2], {}).items():
                 if other != key[:3] and not {other, key[:3]} <= self._sure:
@@ -180,6 +195,14 @@ class Tree:
         if self._named != len(self.codes):
             self._names, self._named = Names(self.codes), len(self.codes)
         fits = self._names.found(typed, under)
+        if not fits and len(under) == 3:
+            fits = self._names.found(shorten_grid(typed, under[2]), under)
+        if not fits and (office := _OFFICE.search(typed) or re.search(r"[\s/>\-—·]", typed)):
+            path = words.split_path(typed)  # an office is named after its area: 云岭区民政局
+            if office.re is _OFFICE or len(path) > 1:
+                fits = self._names.found("".join(path.values()), under)
+            if not path and typed.startswith(("区", "县")):  # zh only
+                fits = [next(iter(self.codes))[:1]]
         if len(fits) == 1:
             return fits[0]
         if not fits:

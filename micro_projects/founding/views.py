@@ -16,23 +16,23 @@ from micro_projects.community.people.sign_in.two_step_views import enter
 from micro_projects.founding import actions, opening, queries, rules, telling
 from micro_projects.founding import template as form_to_fill
 from micro_projects.founding.blueprint import bp
+from micro_projects.founding.columns import COLUMNS
 from micro_projects.founding.forms import Add, Bring, Found, Open, Typed
 from micro_projects.founding.plan import NO_DISTRICT, Plan
 from micro_projects.founding.reading import BESIDE, NO_TERM
-from micro_projects.founding.sheets import COLUMNS, LISTS
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.tables import read_workbook
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
-from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.errors import format_refusal, format_refusal_lines
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_feedback import (
     ColumnQuestions,
-    build_column_questions,
     build_preview,
     read_column_choices,
 )
+from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
 _KEPT = "founding"
@@ -129,6 +129,7 @@ def found() -> Any:
     opening.close()
     inside = enter(account, url_for("front.desk"))
     actions.add_rest(rest, account.person_id)
+    remember_choices(COLUMNS, said)
     return inside
 
 
@@ -159,6 +160,7 @@ def add() -> Any:
     except Refused as refused:
         return _preview(plan, there, form, said, format_refusal_lines(refused)), refused.refusal.status
     pending_files.drop(form.token.data)
+    remember_choices(COLUMNS, said)
     return redirect(url_for("people.administration", added=1), 303)
 
 
@@ -187,14 +189,12 @@ def _previewed(form: Bring, data: bytes, typed: Typed | None = None) -> Any:
         plan, there = queries.planned(read_workbook(data), now(), told=said, **options)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        return _choose(
-            form, typed, asked=build_column_questions(COLUMNS, refused, said)
-        ), refused.refusal.status
+        return _choose(form, typed, asked=telling.build_questions(refused, said)), refused.refusal.status
     nobody = not (plan.faults or queries.is_founded() or plan.administrators(now().astimezone(ZONE).date()))
-    if nobody:
-        form.file.errors = format_refusal_lines(Refused(rules.NO_ADMINISTRATOR))
     if plan.faults or nobody:
-        return _choose(form, typed, plan, build_column_questions(COLUMNS, plan, said)), 422
+        return _choose(
+            form, typed, plan, telling.build_questions(plan, said, needs_administrator=nobody)
+        ), 422
     token = form.token.data or pending_files.keep(data.decode("latin-1"), _KEPT)
     if queries.is_founded():
         return _preview(plan, there, Add(None, token=token, term=options["term"]), said)
@@ -215,6 +215,8 @@ def _choose(
     if plan and not plan.faults and form.term.data:
         missing.add("term")
     faults = telling.faults(plan.faults if plan else ())
+    if plan and not faults:
+        faults = [format_refusal(Refused(rules.NO_ADMINISTRATOR))]
     return render_template(
         "founding/bring.html",
         form=form,
@@ -248,7 +250,7 @@ def _preview(
         taken_as=telling.remarks(plan.taken_as),
         left_out=telling.remarks(plan.left_out),
         administrator=first.who.name if first else "",
-        lists=[(one.sheet, build_preview(one.read, LISTS[one.name][1])) for one in plan.lists],
-        asked=build_column_questions(COLUMNS, plan, said),
+        lists=[(one.sheet, build_preview(one.read, COLUMNS)) for one in plan.lists],
+        asked=telling.build_questions(plan, said),
         founded=queries.is_founded(),
     )

@@ -13,9 +13,9 @@ from micro_projects.kernel.clock import YEARS
 _OF_SYSTEM = "系统|平台|后台|网站|网络|信息化?|IT|[账帐][号户]|用户|权限|微实事(项目)?"  # zh only
 _OF_OFFICE = "(?<![小片园景])区|[县市镇乡局办]|街道|办事处|办公室|居委会|信息中心"  # zh only
 _TITLES: Sequence[tuple[str, str]] = (
-    ("council_member", r"议事会成员|议事员|议事代表"),  # zh only
+    ("council_member", r"议事会?(?:成员|委员|代表)|议事员"),  # zh only
     ("moderator", r"召集人|主持人"),  # zh only
-    ("affairs", r"监督委员会|监委会|居务监督"),  # zh only
+    ("affairs", r"监督委员会|监委|[居村]务监督"),  # zh only
     ("supervisor", r"监督员"),  # zh only
     ("admin", rf"(^|{_OF_SYSTEM}|{_OF_OFFICE}|[总主副级兼、，,/（(]|兼任|[兼专]职)管理员"),  # zh only
     ("worker", r"网格管理员"),  # zh only
@@ -25,7 +25,7 @@ _TITLES: Sequence[tuple[str, str]] = (
     ("mediator", r"调解"),  # zh only
     ("counsel", r"法律顾问|律师"),  # zh only
     ("contractor", r"承接|施工"),  # zh only
-    ("committee", r"居委会|党委|党总支|党支部|书记"),  # zh only
+    ("committee", r"[居村]委|[居村]民委员会|两委|党委|党总支|党支部|书记"),  # zh only
     ("worker", r"社区工作者|社工|网格员|专干|社区工作人员"),  # zh only
     ("by_level", r"专员|审核|民政|经办|科员"),  # zh only
 )
@@ -42,6 +42,8 @@ def role(title: str, level: str) -> str | None:
     if own is not None:
         return own
     meant = next((key for key, words in _TITLES if re.search(words, said)), None)
+    if meant is None and level == "community" and re.fullmatch("(?:社区)?副?主任", said):  # zh only
+        return "committee"
     return _BY_LEVEL.get(level) if meant == "by_level" else meant or None
 
 
@@ -59,6 +61,9 @@ _FROM = re.compile(rf"起?\s*{_DAY.pattern}[\s起至到\-—~]*(今|长期)?")  
 
 def term(first: str, last: str = "") -> Term | None:
     """Parse a term written in one cell (2027.1.1-2029.12.31) or two. Returns None if it is invalid."""
+    first, last = (re.sub(r"(?<!\d)(\d{4})(\d\d)(\d\d)(?!\d)", r"\1.\2.\3", one) for one in (first, last))
+    if years := re.fullmatch(r"(\d{4})年?[\s至到\-—–~～]+(\d{4})年?", f"{first} {last}".strip()):  # zh only
+        first, last = f"{years[1]}.1", f"{years[2]}.12"
     found = [*_DAY.finditer(first), *_DAY.finditer(last)]
     if not found or len(found) > 2 or (last.strip() and len(found) < 2 and not is_open(last)):
         return None
@@ -77,7 +82,7 @@ def term(first: str, last: str = "") -> Term | None:
 
 def is_open(text: str) -> bool:
     """Return whether the text means "no end date" (至今 or 长期)."""
-    return text.strip() in ("至今", "长期")  # zh only
+    return text.strip() in ("至今", "长期", "在任", "在职")  # zh only
 
 
 def _day(found: re.Match[str], *, last: bool) -> date:
@@ -113,3 +118,42 @@ def seat_name(text: str) -> str:
 def seat_kind(name: str) -> str:
     """Return ``building`` if the seat's name refers to a building, otherwise ``group``."""
     return "building" if re.search(r"楼|栋|幢|座|单元", name) else "group"  # zh only
+
+
+def find_term(title: str) -> str:
+    """Return the term of office that a title states for the whole table, or ""."""
+    stated = title.partition("任期")[2].strip(" :：()（）为")  # zh only
+    return stated if term(stated) else ""
+
+
+_PATH = re.compile(
+    r"(?:\w{2,3}省)?(?:\w{2,4}?市(?=\w{1,5}?(?:(?<!社)区|县)))?"  # zh only
+    r"(?P<district>(?:(?!街道|社区)\w){1,6}?(?:(?<![社辖小片全各本地])区|县)(?!街道$|社区$))?"  # zh only
+    r"(?:(?P<subdistrict>(?:(?!社区)\w){2,8}?(?:街道|(?<!乡)镇|乡(?!镇))(?!社区$|村$))(?:办事处|办)?)?"  # zh only
+    r"(?P<community>\w{2,10}?社区|\w{1,8}?村)?(?P<grid>\w*网格\w{0,3}$)?"  # zh only
+)
+_NOT_A_NAME = re.compile("各|所[属在]|全[区部体]|及|与|实事|名单|人员|议事|20\\d\\d|^街道|届")  # zh only
+
+
+def split_path(text: str) -> dict[str, str]:
+    """Return the areas, by level, with which a text such as 云岭区青石街道桃源社区居委会 begins."""  # zh only
+    found = _PATH.match(re.sub(r"[\s/>\-—·]", "", text[:100]))
+    return {level: name for level, name in found.groupdict().items() if name} if found else {}
+
+
+def find_areas(title: str) -> dict[str, str]:
+    """Return the district, sub-district and community that a title, label or sheet name mentions."""
+    areas: dict[str, str] = {}
+    for part in re.split(r"\W|\d{4}年度?|关于|中共|附件\d*", title):  # zh only
+        areas = {
+            level: name
+            for level, name in split_path(part).items()
+            if level != "grid" and not _NOT_A_NAME.search(name)
+        } | areas
+    return areas
+
+
+def list_grids(text: str) -> list[str]:
+    """Return the grids that one cell lists, naming a bare number 第N网格; [""] for an empty cell."""  # zh only
+    names = re.findall(r"(?:[(（][^()（）]*[)）]|[^、,，;；])+", text) or [""]
+    return [f"第{name}网格" if name.isdecimal() and len(name) < 4 else name for name in names]  # zh only

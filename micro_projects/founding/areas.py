@@ -1,0 +1,82 @@
+"""Collect a setup workbook's areas from all its tables, including those named only beside people."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from micro_projects.community.places.naming import Key, usual
+from micro_projects.founding import words
+from micro_projects.founding.columns import AREAS
+from micro_projects.founding.plan import Line
+from micro_projects.founding.sheets import Rows
+from micro_projects.founding.tree import Tree
+
+MOST_GRIDS = 200
+
+
+def add_areas(tree: Tree, rows: Rows, district: Key) -> None:
+    """Add the listed areas to the tree, then those that people's rows imply."""
+    people = [replace(row, cells=_read_path(row.cells, district)) for row in (*rows.staff, *rows.members)]
+    homes = _Homes(tree.codes, [*rows.places, *people])
+    tree.read(map(homes.complete, _number_grids(rows.places)), district)
+    # Where areas are listed, an unknown name beside a person is a misspelling to ask about.
+    listed = {len(key) for key in tree.codes} if rows.places else set()
+    existing = any(len(key) == 3 for key in tree.codes)
+    seen = set()
+    for row in people:
+        if existing and not row.cells.get("explicit"):
+            continue
+        cells = homes.complete(row).cells
+        names = [cells.get(level, "") for level in AREAS[1:]]
+        path = tuple(names[: [*names, ""].index("")])
+        if path and path not in seen:
+            seen.add(path)
+            tree.add_implied(
+                district,
+                path,
+                listed if any(one.cells.get("subdistrict") for one in rows.places[:1]) else listed & {4},
+            )
+
+
+def _read_path(cells: Mapping[str, str], district: Key) -> dict[str, str]:
+    """Return the areas beside a person, from their own columns or from the workplace."""
+    own = {level: cells[level] for level in AREAS[1:] if cells.get(level, "") not in ("", *district)}
+    if "grid" in own:
+        own["grid"] = words.list_grids(own["grid"])[0]
+    path = own if "community" in own else words.split_path(cells.get("place", "")) | own
+    return path | {"explicit": own.get("subdistrict", "")}
+
+
+def _number_grids(rows: Sequence[Line]) -> Iterator[Line]:
+    """Yield the rows and, if the file names no grids but counts them, numbered grids."""
+    named = any(row.cells.get("grid") for row in rows)
+    for row in rows:
+        yield row
+        count = row.cells.get("grid_count", "").removesuffix("个")  # zh only
+        if not named and row.cells.get("community") and count.isdecimal() and int(count[:4]) <= MOST_GRIDS:
+            for number in range(1, int(count[:4]) + 1):
+                yield replace(row, cells={**row.cells, "grid": words.list_grids(str(number))[0], "code": ""})
+
+
+class _Homes:
+    """The sub-district of each community, wherever the file or the database gives it."""
+
+    def __init__(self, known: Iterable[Key], rows: Iterable[Line]) -> None:
+        """Index the existing areas and the rows."""
+        pairs = {(*key, "")[1:3]: None for key in known if len(key) > 1}
+        pairs |= {(row.cells.get("subdistrict", ""), row.cells.get("community", "")): None for row in rows}
+        self.streets: dict[str, dict[str, str]] = {"": {}}
+        for street, community in pairs:
+            for name in ("", usual("community", community)) if street else ():
+                self.streets.setdefault(name, {}).setdefault(usual("subdistrict", street), street)
+
+    def complete(self, row: Line) -> Line:
+        """Return the row with its community's sub-district, if only one is possible."""
+        cells = dict(row.cells)
+        if not cells.get("community") and cells.get("grid"):
+            cells["community"] = words.split_path(cells["grid"]).get("community", "")
+        if cells.get("community") and not cells.get("subdistrict"):
+            streets = self.streets.get(usual("community", cells["community"]), self.streets[""])
+            cells["subdistrict"] = next(iter(streets.values())) if len(streets) == 1 else ""
+        return replace(row, cells=cells)
