@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import re
+
 RARE = "\ue000-\uf8ff\u2e80-\u2eff\U00020000-\U0003fffd\U000f0000-\U0010fffd"
 """Regex ranges: private-use codes, which population registers use, and every present or future CJK extension."""
 
+_RARE = re.compile(f"[{RARE}]")
 _GBK_TAIL = b"".join(bytes((0xFE, low)) for low in range(0x50, 0xA1) if low != 0x7F).decode("gb18030")
 _STANDARD = {0xE815 + n: ord(char) for n, char in enumerate(_GBK_TAIL)} | {
     # encoded in Unicode after the edition of GB 18030 that Python implements
@@ -20,3 +23,8 @@ _STANDARD = {0xE815 + n: ord(char) for n, char in enumerate(_GBK_TAIL)} | {
 def standardize_characters(name: str) -> str:
     """Replace GBK's private-use codes with the standard characters, which fonts can print."""
     return name.translate(_STANDARD)
+
+
+def is_letter(char: str) -> bool:
+    """Return whether a character is a letter, a digit or a rare Chinese character."""
+    return char.isalnum() or _RARE.match(char) is not None

@@ -11,6 +11,8 @@ from collections.abc import Sequence
 from itertools import pairwise
 from unicodedata import category, normalize
 
+from micro_projects.kernel.rare_characters import is_letter
+
 CJK = (
     "\u2e80-\u2fff\u3005-\u3007\u3041-\u3096\u309d-\u309f\u30a1-\u30fa\u30fc-\u30ff"
     "\u3400-\u4dbf\u4e00-\u9fff\uf900-\ufaff\U00020000-\U0003ffff"
@@ -110,7 +112,7 @@ def public_name(name: str) -> str:
 
     Compound surnames are preserved. There are always two stars, to hide the name's length.
     """
-    letters = "".join(c for c in clean_line(name) if c.isalnum())
+    letters = "".join(c for c in clean_line(name) if is_letter(c))
     for size in (4, 2):
         if letters[:size] in _COMPOUND and len(letters) > size:
             return f"{letters[:size]}**"

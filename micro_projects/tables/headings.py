@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
@@ -146,6 +147,16 @@ def refuse_several(sheets: Sequence[Sheet], layouts: Sequence[Layout]) -> Refuse
     """Return the error that asks which of several matching sheets to read."""
     unread = [Layout(one.sheet, choices=one.choices) for one in layouts]
     return Refused(SEVERAL_SHEETS, sheets="、".join(sheet.name for sheet in sheets), layouts=unread)
+
+
+@contextmanager
+def offer_layouts(layouts: Sequence[Layout]) -> Iterator[None]:
+    """Attach the layouts to any refusal raised in the block, so that the user can still change them."""
+    try:
+        yield
+    except Refused as refused:
+        refused.facts["layouts"] = layouts
+        raise
 
 
 def require_no_doubts(found: Headings, table: Table) -> None:

@@ -133,14 +133,11 @@ def read_below(at: Headings, table: Table) -> Read:
     while last > at.below and not any(at.sheet.rows[last - 1]):
         last -= 1
     require(last - at.below <= table.most, TOO_MANY_ROWS, rows=last - at.below, most=table.most)
-    try:
+    with headings.offer_layouts(at.layouts):
         reader = _Reader(at, table)
         for number in range(at.below, last):
             reader.row(number, at.sheet.rows[number])
         return reader.result()
-    except Refused as refused:
-        refused.facts["layouts"] = at.layouts
-        raise
 
 
 def list_mapping_notes(layouts: Sequence[Layout], table: Table) -> list[Note]:

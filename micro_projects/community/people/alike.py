@@ -9,13 +9,14 @@ from unicodedata import normalize
 from micro_projects.community.people.queries import vault
 from micro_projects.community.people.roll.clue_rules import initials
 from micro_projects.community.people.sealed_queries import sealed_fields
+from micro_projects.kernel.rare_characters import is_letter
 
 KINDS = ("name", "phone", "address")
 
 
 def bare(value: str) -> str:
     """Return only the letters and digits, case- and width-folded, so that ``0755-1`` equals ``０７５５ 1``."""
-    return "".join(c for c in normalize("NFKC", value).casefold() if c.isalnum())
+    return "".join(c for c in normalize("NFKC", value).casefold() if is_letter(c))
 
 
 def may_be_one_name(typed: str, known: str) -> bool:

@@ -13,6 +13,7 @@ from functools import cache
 from unicodedata import normalize
 
 from micro_projects.kernel.pii import RESIDENT_ID
+from micro_projects.kernel.rare_characters import is_letter, standardize_characters
 
 _NUMBERS = re.compile(r"[0-9]+")
 _HAN = re.compile(r"[㐀-鿿豈-﫿\U00020000-\U0003ffff]")
@@ -51,7 +52,7 @@ def plain(typed: str) -> str:
     """Return only the letters and digits, as upper-case half-width, so that ``138-0000 0051`` equals
     ``１３８００００００５１``.
     """
-    return "".join(c for c in normalize("NFKC", typed).upper() if c.isalnum())
+    return "".join(c for c in normalize("NFKC", standardize_characters(typed)).upper() if is_letter(c))
 
 
 def field_of(typed: str) -> tuple[str, str]:
