@@ -21,7 +21,9 @@ def add_areas(tree: Tree, rows: Rows, district: Key) -> None:
     homes = _Homes(tree.codes, [*rows.places, *people])
     tree.read(map(homes.complete, _number_grids(rows.places)), district)
     # Where areas are listed, an unknown name beside a person is a misspelling to ask about.
-    listed = {len(key) for key in tree.codes} if rows.places else set()
+    closed = {len(key) for key in tree.codes} if rows.places else set()
+    if not any(row.cells.get("subdistrict") for row in rows.places):
+        closed &= {4}  # a list of grids need not mention every community
     existing = any(len(key) == 3 for key in tree.codes)
     seen = set()
     for row in people:
@@ -32,11 +34,7 @@ def add_areas(tree: Tree, rows: Rows, district: Key) -> None:
         path = tuple(names[: [*names, ""].index("")])
         if path and path not in seen:
             seen.add(path)
-            tree.add_implied(
-                district,
-                path,
-                listed if any(one.cells.get("subdistrict") for one in rows.places[:1]) else listed & {4},
-            )
+            tree.add_implied(district, path, closed)
 
 
 def _read_path(cells: Mapping[str, str], district: Key) -> dict[str, str]:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from micro_projects.founding import words
 from micro_projects.founding.columns import AREAS, COLUMNS
 from micro_projects.tables import Choices, Sheet, Table, guessing, headings, kinds
 from micro_projects.tables.columns import normalize_heading
@@ -14,6 +15,7 @@ from micro_projects.tables.workbook import Value
 
 MOST_BLOCKS = 20
 COUNCIL = re.compile("议事(?!.*(?:工作人员|干部))")  # zh only
+_MEMBERS = re.compile("议事会?(?:成员|员|委员|代表)")  # zh only
 _MIXED = re.compile("(?:工作人员|干部|机构).*议事")  # zh only
 _OF_PEOPLE = Table(tuple(replace(one, required=one.key == "name") for one in COLUMNS.columns))
 
@@ -78,7 +80,10 @@ def list_titles(at: Headings) -> list[str]:
 def is_about_council(at: Headings) -> bool:
     """Return whether a table's title, sheet name or name heading says that it lists only council members."""
     titles = [*list_titles(at), at.written.get(at.places.get("name", -1), "")]
-    return any(COUNCIL.search(title) and not _MIXED.search(title) for title in titles)
+    titles = [title for title in titles if COUNCIL.search(title) and not _MIXED.search(title)]
+    jobs = guessing.sample_columns(at.sheet, at.below).get(at.places.get("role", -1), ())
+    staff = {words.role(str(job), "subdistrict") for job in jobs} - {None, "council_member", "moderator"}
+    return any(_MEMBERS.search(title) or not staff for title in titles)
 
 
 def classify(at: Headings) -> str:

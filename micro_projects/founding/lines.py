@@ -123,7 +123,7 @@ class _Context:
 
     def interpret(self, cells: dict[str, str]) -> Iterator[tuple[str, dict[str, str]]]:
         """Yield what a row lists, with its areas filled in."""
-        if self.kind != "places" and not cells.get("name") and cells.get("role") and "name" not in cells:
+        if self.kind != "places" and "name" not in cells and (cells.get("role") or self._find_role(cells)):
             cells |= {"name": cells.pop("area", ""), "place": cells.get("place") or cells.pop("parent", "")}
         areas = _read_areas(cells)
         self._move_to(areas)

@@ -11,7 +11,14 @@ from difflib import SequenceMatcher
 from functools import lru_cache
 
 from micro_projects.tables import kinds
-from micro_projects.tables.columns import CellError, Column, ColumnFormat, Table, normalize_heading
+from micro_projects.tables.columns import (
+    CellError,
+    Column,
+    ColumnFormat,
+    Table,
+    fold_heading,
+    normalize_heading,
+)
 from micro_projects.tables.workbook import Sheet, Value
 
 SAMPLE_ROWS, WIDEST = 60, 100
@@ -80,7 +87,7 @@ def _score(column: Column, heading: str, cells: Sequence[Value]) -> int:
         return 0
     likeness = compare_heading(heading, column.headings)
     if likeness < SAME and any(
-        word not in " ".join(column.headings) for word in _SOMETHING_ELSE.findall(heading.casefold())
+        word not in " ".join(column.headings) for word in _SOMETHING_ELSE.findall(fold_heading(heading))
     ):
         return 0
     looks = column.looks or column.kind.looks

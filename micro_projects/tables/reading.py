@@ -54,6 +54,7 @@ SHARED = N_("“%(heading)s”有合并的单元格，按每一行都相同来�
 GUESSED = N_("根据列名和内容，把“%(heading)s”读作“%(column)s”，请核对。")
 RECALLED = N_("这份表格的列名和以前导入的一样，沿用了那一次的设置。")
 REPLACED = N_("“%(column)s”里的“%(typed)s”读作“%(meant)s”。")
+FILLED = N_("没有写“%(column)s”的行，都按“%(meant)s”读。")
 OTHER_SHEETS = N_("只读了“%(sheet)s”这个工作表，没有读：%(sheets)s。")
 SKIPPED = N_("按您的选择，没有读第 %(rows)s 行。")
 LEFT_OUT = {
@@ -89,6 +90,7 @@ _LABEL = re.compile(rf"\s*(?:{_SURE_FOOT.pattern})\s*[:：]", re.IGNORECASE)
 _SENTENCE = re.compile(r"(?:本|此|该|数据|[*※])\D{7}|\D{8,}。$|第\s*\d+\s*页")  # zh only
 _ERRORS = frozenset("#N/A #REF! #VALUE! #DIV/0! #NAME? #NUM! #NULL!".split())
 _NOTHING = ""
+DITTO = "同上"  # zh only
 
 
 @dataclass(frozen=True, slots=True)
@@ -186,6 +188,7 @@ class _Reader:
         self.skipped = at.choices.list_skipped(at.sheet)
         self.noted: dict[tuple[str, str], list[int]] = {}
         """Row numbers by note and the text that it quotes."""
+        self.above: dict[int, Value] = {}
         self.replaced: dict[tuple[str, str], str] = {}
         self.bare = set(range(self.width)) - at.written.keys()
         self.padded = self._padding()
@@ -229,7 +232,10 @@ class _Reader:
         filled = [
             place for place, cell in enumerate(row) if place not in self.counted and not _is_blank(cell)
         ]
-        if not filled or self._is_left_out(number, filled):
+        if not filled:
+            return
+        if self._is_left_out(number, filled):
+            self._remember_cells(row, filled)
             return
         if self._is_heading(row) or _is_surely_foot([row[place] for place in filled]):
             self.passed.append(number)
@@ -242,6 +248,7 @@ class _Reader:
         if counts or (wrong and self._is_beside_the_point(number, row, filled, slip)):
             self.passed.append(number)
             return
+        self._remember_cells(row, filled)
         beside = list(self._beside(number, row, filled))
         if beside or wrong:
             self.faults += beside or wrong
@@ -249,6 +256,10 @@ class _Reader:
         self.before = {key: value != "" for key, value in cells.items()}
         self.opened = {}
         self.rows.append(Row(number + 1, cells))
+
+    def _remember_cells(self, row: Sequence[Value], filled: Sequence[int]) -> None:
+        """Record a record's cells, to which a ditto below it refers even if the record is left out."""
+        self.above |= {place: row[place] for place in filled if row[place] != DITTO}
 
     def _is_left_out(self, number: int, filled: Sequence[int]) -> bool:
         """Return whether the user or the sheet's formatting excludes the row, and note it."""
@@ -287,17 +298,20 @@ class _Reader:
             except CellError as no:
                 heading = self.at.written.get(self.at.places.get(column.key, -1), column.heading)
                 typed, options = kinds.as_text(cell), tuple(column.kind.words.values())
+                if no.why == EMPTY_BELOW and column.kind.merges and column.kind is not kinds.NAME:
+                    options = (DITTO, *options)
                 key = column.key if typed or options else ""
                 wrong.append(Fault(number + 1, no.why, {"column": heading, **no.facts}, key, typed, options))
         return cells, wrong
 
     def _replace(self, column: Column, cell: Value) -> Value:
-        """Return what the user said the cell means, or else the cell."""
+        """Return what the user said the cell means, or else the cell; for a ditto, the cell above."""
         meanings = self.at.choices.values.get(column.key)
-        if not meanings or (typed := kinds.as_text(cell)) not in meanings:
-            return cell
-        self.replaced[column.heading, typed] = meanings[typed]
-        return meanings[typed]
+        if meanings and (typed := kinds.as_text(cell)) in meanings:
+            cell = self.replaced[column.heading, typed] = meanings[typed]
+        if cell == DITTO and column.kind.merges:
+            return self.above.get(self.at.places.get(column.key, -1), _NOTHING)
+        return cell
 
     def _is_beside_the_point(
         self, number: int, row: Sequence[Value], filled: Sequence[int], slip: bool
@@ -374,7 +388,7 @@ class _Reader:
             for (why, typed), numbers in self.noted.items()
         ]
         notes += [
-            Note(REPLACED, {"column": column, "typed": typed, "meant": meant})
+            Note(REPLACED if typed else FILLED, {"column": column, "typed": typed, "meant": meant})
             for (column, typed), meant in self.replaced.items()
         ]
         notes += [Note(UNREAD, {"heading": unread})] if unread else []

@@ -30,9 +30,11 @@ def read_column_choices(table: Table) -> Choices:
         if key in ("", *table.by_key)
     }
     if any(request.files.values()) or form.get("pasted"):
-        # Row numbers and column letters belong to the previous file.
-        columns = {heading: key for heading, key in columns.items() if "@" not in heading}
-        return Choices(columns, remembered=load_choices(table))
+        # The answers in a reviewed form are about the previous file.
+        return Choices({} if "reviewed" in form else columns, remembered=load_choices(table))
+    if form.getlist("heading_row_before") not in ([], form.getlist("heading_row")):
+        # Columns that were ignored for want of a heading may have one now.
+        columns = {heading: key for heading, key in columns.items() if key or "@" not in heading}
     values: dict[str, dict[str, str]] = {}
     for key, old, new in zip(*map(form.getlist, ("value_column", "value_from", "value_to")), strict=False):
         if answer := clean_line(new):

@@ -97,7 +97,7 @@ def test_faults_and_unknown_columns_are_said(inside: Flask, admin: Client) -> No
     assert wrong.status_code == 422
     assert "第 2 行" in wrong.text
     asked = bring(admin, "哪一天,上班,来源\n2026-10-08,放假,通知\n")
-    assert asked.status_code == 422
+    assert "把“哪一天”读作“日期”" in asked.text
     assert "这些列是什么" in asked.text
     token = asked.text.partition('name="token" value="')[2].partition('"')[0]
     told = {"token": token, "heading": "哪一天", "column": "date"}
@@ -111,7 +111,7 @@ def test_columns_can_be_told_anew_and_whole_years_stay_whole(inside: Flask, admi
     admin.confirms = False
 
     def asking(page: Any) -> str:
-        return page.text.partition("这些列是什么")[2].partition("</form>")[0]
+        return page.text.partition("在这里调整读法")[2].partition("</form>")[0]
 
     first = asking(bring(admin, "哪一天,上班,来源\n2026-10-08,放假,通知\n", whole="y"))
     token = first.partition('name="token" value="')[2].partition('"')[0]

@@ -214,12 +214,12 @@ class TestPages:
         assert client.post("/start/found", data=sent).headers["Location"] == "/desk"
 
     def test_a_column_is_told_by_hand(self, client: Client, app: Flask) -> None:
-        """The heading 干什么 means nothing to the program until somebody says that it is the office held."""
+        """The heading 干什么 is guessed from its cells, and can be mapped by hand."""
         self.opened(client, app)
         rows = staff()
         rows[0][rows[0].index("职务")] = "干什么"
         page = self.bring(client, workbook({"辖区": PLACES, "人员": rows, "议事会": council()}))
-        assert "没有读“人员”这个工作表" in page
+        assert "把“干什么”读作“职务”" in page
         assert '<input type="hidden" name="heading" value="干什么">' in page
         said = {"token": self.token(page), "heading": "干什么", "column": "role"}
         page = client.post("/start/check", data=said).get_data(as_text=True)

@@ -72,7 +72,7 @@ def test_a_place_twice_and_a_community_in_two_streets() -> None:
     ("column", "typed_in", "said"),
     [
         (4, "科长", "没有认出"),
-        (4, "议事会成员", "席位"),
+        (4, "议事会成员", "不是社区"),
         (4, "居民监督员", "抽签"),
         (5, "桃源社区", "没有“"),
         (6, "2028.1.1-2026.1.1", "早于"),
@@ -346,7 +346,7 @@ def test_a_list_of_people_gives_no_community_its_public_address_or_telephone(tol
         sheets.rows(read_workbook(workbook({"通讯录": rows})), told), {("青禾区",): "QH"}, TODAY
     )
     assert [(place.address, place.phone) for place in found.of_level("community")] == [("", "")]
-    assert any("像是人员名单" in one.why for one in found.left_out)
+    assert any("像是人员名单" in one.why for one in found.left_out) == bool(told)  # else read as staff
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,8 @@ from pathlib import Path
 
 import openpyxl
 import pytest
+from openpyxl.cell.rich_text import CellRichText, TextBlock
+from openpyxl.cell.text import InlineFont
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
@@ -344,3 +346,25 @@ def test_a_cell_filled_up_with_nothing_is_no_other_encoding() -> None:
     assert decoded(text.encode().replace("张一1,".encode(), "张一1\0,".encode())) == text
     for encoding in ("utf-16-le", "utf-16-be"):  # 一 has a zero byte too
         assert decoded(text.encode(encoding)) == text
+
+
+def test_hidden_and_struck_rows_in_ods_html_and_rich_text():
+    book = io.BytesIO()
+    with zipfile.ZipFile(io.BytesIO(ods(ROWS))) as plain, zipfile.ZipFile(book, "w") as hiding:
+        for name in plain.namelist():
+            parts = plain.read(name).rsplit(b"<table:table-row>", 1)
+            hiding.writestr(name, b'<table:table-row table:visibility="filter">'.join(parts))
+    html = "<table>" + "".join(f"<tr><td>{'<td>'.join(row)}</tr>" for row in ROWS) + "</table>"
+    struck = CellRichText(TextBlock(InlineFont(strike=True), "李禾"))
+    for data in (
+        book.getvalue(),
+        html.replace("李禾", "<s>李禾</s>"),
+        xlsx(*ROWS[:2], [struck, *ROWS[2][1:]]),
+    ):
+        found = of(data)
+        assert (cells(found), found.notes[0].facts["rows"]) == (GOOD[:1], "3")
+
+
+def test_trailing_commas_and_rows_without_headings():
+    assert cells(of(LINES.replace("1-101", "1-101,,") + "合计,2人,\n")) == GOOD
+    assert cells(of(LINES.partition("\n")[2], **{"@D": "household"})) == GOOD

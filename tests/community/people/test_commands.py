@@ -40,9 +40,9 @@ def test_roll(app, founded, tmp_path):
     assert "300 left\n1 unchanged\n1 residents on the roll of FT-LH" in again.output
 
 
-def test_a_column_is_told(app, founded, tmp_path):
+def test_a_column_is_mapped_once_and_remembered(app, founded, tmp_path):
     file = write(tmp_path, "name,national_id,door,found by\n赵甲,NEW0000001,1,13800000000\n")
-    for told, code in ((("door=户号",), 0), (("door=楼",), 2), (("户号",), 2), ((), 1)):
+    for told, code in (((), 2), (("door=户号",), 0), (("door=楼",), 2), (("户号",), 2), ((), 0)):
         options = [word for one in told for word in ("--column", one)]
         assert run(app, commands.import_roll, file, "--community", "FT-LH", *options).exit_code == code, told
 

@@ -109,7 +109,7 @@ def test_every_bad_line_is_named_and_nothing_is_done(client, app, founded):
         "第 6 行：“电话”写的是“不是电话”",
         "第 7 行：“户号”是空的",
         "第 8 行：没有“第9网格”这个网格",
-        "第 9 行：“证件号码”校验不对",
+        "第 9、10 行：“证件号码”校验不对",
         "第 13 行：“姓名”写的是“=HYPERLINK(",
     ):
         assert said in page, said

@@ -248,18 +248,17 @@ def test_columns_told_by_hand() -> None:
         .replace("对方户名", "给谁")
         .replace("摘要,用途", "事由,网点")
     )
-    with pytest.raises(Refused) as refusal:
-        csv_statement.read(renamed.encode(), TODAY)
-    assert refusal.value.facts["headings"] == ["哪天", "付了", "给谁", "事由", "网点"]
+    assert [line.amount for line in only(renamed).lines] == [line.amount for line in only(PLAIN).lines]
     told = {"哪天": "on", "付了": "out", "给谁": "name", "事由": "text"}
     read = csv_statement.read(renamed.encode(), TODAY, told=told)
-    assert (read.unread, len(read.notes)) == (["网点"], 1)
+    assert read.notes[0].facts["heading"] == "网点"  # guessed, because it holds a payment code
     assert [replace(line, text="") for line in read.statements[0].lines] == [
         replace(line, text="") for line in only(PLAIN).lines
     ]
-    assert read.statements[0].lines[0].text == "转账"
+    assert read.statements[0].lines[0].text == only(PLAIN).lines[0].text
     left = csv_statement.read(renamed.encode(), TODAY, told={**told, "网点": "", "对方账号": ""})
-    assert (left.unread, left.notes, left.statements[0].lines[0].number) == ([], (), "")
+    assert (left.unread, left.statements[0].lines[0].number) == ([], "")
+    assert [note.why for note in left.notes] == [csv_statement.NO_OWN]
 
 
 @pytest.mark.parametrize(

@@ -132,7 +132,7 @@ LAUGHS = (
         (camt(entry()).replace(b"UTF-8", b"nonsense"), "not_xml"),
         (b"<a>" * 100_000, "not_xml"),
         (b"", "not_xml"),
-        (camt(entry(), version="99"), "not_camt"),
+        (camt(entry(), version="01"), "not_camt"),
         (b"<Document><BkToCstmrStmt/></Document>", "not_camt"),
         (camt().replace(b"Stmt>", b"Other>"), "not_camt"),
         (camt("<Ntry ></Ntry>" * 50_001), "too_many_rows"),
@@ -172,3 +172,10 @@ def test_an_entry_of_nothing_is_left_out_and_named() -> None:
     read = xml_statement.read(camt(entry(), entry("0.00")))
     assert [line.amount for line in read.statements[0].lines] == [Money.yuan(-4_000)]
     assert [note.facts for note in read.notes] == [{"rows": "5"}]
+
+
+@pytest.mark.parametrize("version", ["09", "13"])
+def test_newer_versions_read_like_version_8(version):
+    assert xml_statement.read(camt(entry(), version=version)) == xml_statement.read(
+        camt(entry(), version="08")
+    )

@@ -13,8 +13,8 @@ from micro_projects.tables.columns import CellError, fold_heading
 Cells = Mapping[int, Sequence[str]]
 """The first transactions' cells, by column index."""
 
-_OUT = "支出|借方?|[转取付汇]出|支取|[取付]款|出账|减少|debit|withdrawal|(?:paid|money)out"  # zh only
-_IN = "收入|贷方?|[转存汇]入|[存收]款|[入进]账|增加|credit|deposit|(?:paid|money)in"  # zh only
+_OUT = "支出|借方?|[转取付汇]出|支取|[取付]款|付方|出账|减少|debit|withdrawal|(?:paid|money)out"  # zh only
+_IN = "收入|贷方?|[转存汇]入|[存收]款|收方|[入进]账|增加|credit|deposit|(?:paid|money)in"  # zh only
 _AMOUNT = (
     "(?:交易|记账|本[次期笔]|发生|金额|额|数|人民币|[万千]?元|transaction|amount|amt|cny|rmb|s)*"  # zh only
 )

@@ -68,7 +68,9 @@ def new_statement(place: str) -> Any:
     ]
     if request.method != "POST":
         return _upload_page(here, account, form)
-    if "token" not in request.form and not form.validate():
+    if ("token" not in request.form and not form.validate()) or not all(
+        one.validate(form) for one in (form.opening, form.closing)
+    ):
         return _upload_page(here, account, form), 422
     data, token = pending_files.read_upload(form.file, f"bank:{here.code}")
     said = read_column_choices(STATEMENT)
