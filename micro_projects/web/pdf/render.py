@@ -19,6 +19,7 @@ from typing import Any
 import pylopdf_fonts_zh_cn
 import segno
 
+from micro_projects.kernel.rare_characters import standardize_characters
 from micro_projects.paths import top
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.pdf import compiler
@@ -150,7 +151,17 @@ def _shape(char: str) -> str:
     """Return what to print for a character: itself, nothing, a plainer spelling or `SUBSTITUTE`."""
     if char == "\n" or _has(char):
         return char
-    return "" if _shapeless(char) else _spelled(char) or SUBSTITUTE
+    return "" if _shapeless(char) else _spelled(char) or SUBSTITUTE + _pronounce(char)
+
+
+def _pronounce(char: str) -> str:
+    """Return a rare Chinese character's pinyin in brackets, so that a name can still be read out; else ""."""
+    if not 0x20000 <= ord(char) < 0x40000:
+        return ""
+    from pypinyin import pinyin  # imported lazily to keep start-up fast
+
+    reading = "".join(one[0] for one in pinyin(char, errors="ignore"))
+    return f"({reading})" if reading and all(map(_has, reading)) else ""
 
 
 def _shapeless(char: str) -> bool:
@@ -161,13 +172,13 @@ def _shapeless(char: str) -> bool:
 
 def _spelled(char: str) -> str:
     """Return a character's NFKC equivalent if the fonts cover it, else ""."""
-    plain = unicodedata.normalize("NFKC", char).replace("\u2044", "/")
+    plain = unicodedata.normalize("NFKC", standardize_characters(char)).replace("\u2044", "/")
     return plain if all(map(_has, plain)) else ""
 
 
 def _lacking(char: str) -> bool:
     """Return whether a character would be printed as `SUBSTITUTE`."""
-    return _shape(char) == SUBSTITUTE != char and not _LINE_ENDS.match(char) and char != "\t"
+    return _shape(char)[:1] == SUBSTITUTE != char and not _LINE_ENDS.match(char) and char != "\t"
 
 
 @lru_cache(maxsize=16)  # all pages of a notice share one QR code
