@@ -17,7 +17,7 @@ from pathlib import Path
 from filled import COMMUNITY, DATABASE, Size, fill, in_bulk
 from pages import application
 
-from machine import progress, show, table
+from machine import progress, table
 from support import ballot, rundir
 from support.databases import Databases
 from support.statements import counted
@@ -69,7 +69,7 @@ def main() -> None:
     finally:
         rundir.remove(folder)
     headings = ["URL", "queries: community / district", "CPU, ms", "× home page", "peak MiB"]
-    show(f"{projects:,} projects in one year.", table(headings, rows))
+    print(f"{projects:,} projects in one year.\n\n{table(headings, rows)}")
 
 
 if __name__ == "__main__":

@@ -12,6 +12,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.reports.rules import clean_text
 
 HEADING_ROW = 3
+A4_WIDTH = 200
+"""The widest table, in characters, that is still legible when shrunk to A4."""
 
 
 class Link(NamedTuple):
@@ -39,7 +41,7 @@ class Sheet(NamedTuple):
 
 
 def write_workbook(sheets: Sequence[Sheet]) -> bytes:
-    """Return an XLSX file with one landscape A4 worksheet per table."""
+    """Return an XLSX file with one landscape worksheet per table."""
     from openpyxl import Workbook  # large, and rarely needed
 
     book = Workbook()
@@ -101,7 +103,8 @@ def _set_up_page(page: Any, widths: Sequence[int]) -> None:
         page.column_dimensions[page.cell(HEADING_ROW, column).column_letter].width = width
     page.freeze_panes = page.cell(HEADING_ROW + 1, 1).coordinate
     page.print_title_rows = f"1:{HEADING_ROW}"
-    page.page_setup.orientation, page.page_setup.paperSize = "landscape", page.PAPERSIZE_A4
+    page.page_setup.orientation = "landscape"
+    page.page_setup.paperSize = page.PAPERSIZE_A4 if sum(widths) <= A4_WIDTH else page.PAPERSIZE_A3
     page.sheet_properties.pageSetUpPr.fitToPage, page.page_setup.fitToHeight = True, 0
     page.page_margins.left = page.page_margins.right = 0.3
     page.oddFooter.center.text = "&P / &N"

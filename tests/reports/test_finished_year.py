@@ -50,7 +50,8 @@ def test_every_report_agrees_with_the_accounts_to_the_fen(inside, client):
     paid = db.session.scalar(select(func.sum(LedgerAccount.balance)).where(LedgerAccount.kind == "paid"))
     *_, total = load_workbook(BytesIO(client.get("/reports/QH/2026/ledger.xlsx").data)).active.values
     allocated, *uses = (round(yuan * 100) for yuan in total[-5:])
-    assert uses[0] == paid.fen > 0 and allocated == sum(uses)
+    assert uses[0] == paid.fen > 0
+    assert allocated == sum(uses)
     assert money(paid) in client.get("/reports/QH/2026").text
     assert f"已拨付{money(paid)}" in read_draft(client.get("/reports/QH/2026/annual.docx"))
 
@@ -66,7 +67,8 @@ def test_the_overview_sorts_and_filters(client):
 def test_a_regular_year_is_compliant_and_every_cell_has_evidence(inside, client, clock):
     rows = list_compliance(load_scope("QH", 2026), clock.now())
     checks = {check for row in rows for cell in row.cells for check in cell.checks.values()}
-    assert len(rows) >= 5 and [check for check in checks if not check.passed] == []
+    assert len(rows) >= 5
+    assert [check for check in checks if not check.passed] == []
     assert {client.get(check.url).status_code for check in checks} == {200}
     sheet = load_workbook(BytesIO(client.get("/reports/QH/2026/disclosures.xlsx").data)).active
     assert (sheet["F4"].value, sheet["F4"].hyperlink.target) == (
@@ -94,7 +96,8 @@ def test_the_dossier_is_complete_and_respects_redactions(inside, client, founded
     entry = log.entry_of(log.notice("FT-LH-2026-D1"))
     (words,) = ["".join(part.body.decode().split()) for part in log.parts(entry) if part.name == "said-2"]
     text = read_dossier(client)
-    assert "各项材料齐全" in text and words in text
+    assert "各项材料齐全" in text
+    assert words in text
     with begin_write() as now:
         officer, district = founded.actor("officer", now), founded.actor("district", now)
         request = redactions.request(
@@ -115,7 +118,8 @@ def test_protected_attachments_reach_staff_and_a_recorded_auditor_only(inside, f
     for login in ("resident01", "contractor1", "worker9"):
         assert sign_in(inside, login).get(f"{url}.zip").status_code == 403
     protected = list_protected(sign_in(inside, "worker1").get(f"{url}.zip"))
-    assert protected and set(protected) <= set(db.session.scalars(select(File.sha256).where(~File.public)))
+    assert protected
+    assert set(protected) <= set(db.session.scalars(select(File.sha256).where(~File.public)))
     auditor = sign_in(inside, "auditor")
     assert list_protected(auditor.get(f"{url}.zip")) == []
     assert auditor.post(url, data={"reason": "核对发票"}).status_code == 403
@@ -127,7 +131,8 @@ def test_protected_attachments_reach_staff_and_a_recorded_auditor_only(inside, f
     assert list_protected(auditor.post(url, data={"reason": "核对发票"})) == protected
     assert db.session.scalar(select(func.count()).where(Unmasking.reason == "核对发票")) == len(protected)
     draft = read_draft(auditor.get(f"/audits/{code}/report.docx"))
-    assert "有无拆分？" in draft and "2026年资金和项目情况" in draft
+    assert "有无拆分？" in draft
+    assert "2026年资金和项目情况" in draft
     assert f"{CODE}-F" in read_draft(auditor.get("/reports/QH/2026/audit.docx"))
 
 

@@ -56,7 +56,8 @@ def test_a_replaced_notice_need_not_have_been_posted():
 
 def test_an_unsigned_entry_is_pending_rather_than_an_exception():
     cell = check_discussion(Discussion("/session", march(2), verified=Check(None, "/log")), "/project")
-    assert cell.is_pending and not cell.failures
+    assert cell.is_pending
+    assert not cell.failures
 
 
 def test_absent_and_overdue_steps_are_exceptions():

@@ -35,7 +35,8 @@ def test_the_ledger_of_a_past_month_ignores_what_happened_later(works, client):
     assert (then["状态"], then["已拨付"], then["验收日期"]) == ("正在实施", 4_000, None)
     assert (subtotal["街道"], subtotal["已拨付"], total["已拨付"]) == ("福田坊街道", 4_000, 4_000)
     today = read_ledger(client)[0]
-    assert today["已拨付"] + today["质保金"] == 7_000 and today["验收日期"]
+    assert today["已拨付"] + today["质保金"] == 7_000
+    assert today["验收日期"]
     assert [row["街道"] for row in read_ledger(client, "?month=2026-01")] == ["合计"]
 
 
@@ -43,7 +44,8 @@ def test_a_late_project_reaches_the_overview_and_its_officers(works, app):
     assert 'id="late"' not in app.test_client().get("/reports/QH/2026").text
     works.pass_days(120)
     late = app.test_client().get("/reports/QH/2026").text.partition('id="late"')[2].partition("</section>")[0]
-    assert works.code in late and "承接单位" in late
+    assert works.code in late
+    assert "承接单位" in late
     for login, chases in (("officer", True), ("district", True), ("worker9", False)):
         client = app.test_client()
         client.post("/sign-in", data={"login": login, "password": PASSWORD})
@@ -54,7 +56,8 @@ def test_a_project_that_skipped_the_procedure_is_an_exception(works, client):
     assert client.get("/reports/FT/2026/disclosures").text.count('class="exception"') == 6
     assert works.code not in client.get("/reports/FT-XM/2026/disclosures").text
     checklist = client.get(f"/projects/{works.code}/dossier").text
-    assert "缺失" in checklist and "尚未到此环节" in checklist
+    assert "缺失" in checklist
+    assert "尚未到此环节" in checklist
 
 
 def test_more_projects_need_no_more_queries(works, client):
@@ -74,6 +77,7 @@ def test_bad_requests_are_explained_and_an_empty_year_has_reports(client):
     for path in ("nowhere/2026", "FT-LH-G1/2026", "QH/99999"):
         assert client.get(f"/reports/{path}").status_code == 404
     refused = client.get("/reports/QH/2026/ledger.xlsx?month=2026-13")
-    assert refused.status_code == 422 and "2026-06" in refused.text
+    assert refused.status_code == 422
+    assert "2026-06" in refused.text
     assert "没有符合条件的项目" in client.get("/reports", follow_redirects=True).text
     assert [row["已拨付"] for row in read_ledger(client)] == [0]

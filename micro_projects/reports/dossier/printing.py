@@ -83,8 +83,9 @@ def _describe_entry(entry: LogEntry, parts: dict[str, ContentPart], code: str) -
             rows = [row for row in facts[name] if code in (row.get("proposal"), row.get("code"))]
             # The first chapter has the text, with the redactions of every notice applied.
             facts[name] = [{key: value for key, value in row.items() if key != "text"} for row in rows]
-    # The sentence of a ledger entry already says all that its facts do.
-    block = showing.content(entry.kind, {} if entry.kind.startswith("money.") else facts)
+    if entry.kind.startswith("money.") and entry.kind != "money.contract":
+        facts = {}  # the sentence says it all
+    block = showing.content(entry.kind, facts)
     return {
         "title": _("%(kind)s（公开日志第 %(n)s 条）", kind=showing.kind_name(entry.kind), n=entry.index),
         "at": moment(entry.issued_at),

@@ -37,23 +37,35 @@ CHAPTERS = {
         ("notice.E1", "project.purchase"),
         ("project.invite", "project.opened", "project.award", "project.quotation"),
     ),
-    "contract": Chapter(
-        N_("合同"), "contracted", ("money.contract",), ("notice.E2", "notice.E6", "project.variation")
-    ),
+    "contract": Chapter(N_("合同"), "contracted", ("money.contract",), ("notice.E6", "project.variation")),
     "progress": Chapter(
         N_("实施过程和照片"),
         "acceptance",
-        also=("project.start", "project.milestone", "project.suspend", "project.resume", "inspection"),
+        also=(
+            "notice.E2",
+            "project.start",
+            "project.milestone",
+            "project.suspend",
+            "project.resume",
+            "inspection",
+        ),
     ),
     "payments": Chapter(N_("付款"), "settled", ("money.pay",), ("money.reverse", "money.release_retention")),
     "acceptance": Chapter(N_("验收"), "accepted", ("notice.E3",), ("project.acceptance", "project.rectif")),
     "settlement": Chapter(N_("决算"), "settled", ("notice.E4",), ("project.account", "money.settle")),
-    "evaluation": Chapter(N_("评价"), "closed", ("notice.E5",), ("evaluation.", "library.")),
+    "evaluation": Chapter(N_("评价"), "closed", ("notice.E5",), ("library.",)),
     "other": Chapter(N_("监督、异议和其他记录"), ""),
 }
 BEFORE_APPROVAL = ("minutes", "D1", "D2", "D3")
 """The chapters that an urgent project skips."""
-ROUTINE = ("lot.", "notice.released", "notice.letter_box", "notice.posted", "supervision.population")
+ROUTINE = (
+    "lot.",
+    "evaluation.asked",
+    "notice.released",
+    "notice.letter_box",
+    "notice.posted",
+    "supervision.population",
+)
 """Entries that only the evidence bundle needs."""
 
 STATUSES = {
