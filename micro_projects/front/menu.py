@@ -71,6 +71,7 @@ COMMUNITY_PAGES = (
     Entry(lazy_pgettext("menu", "邻里调解"), "neighbourhood.mediation", feature="mediation"),
     Entry(lazy_pgettext("menu", "邻里互助"), "neighbourhood.exchange", feature="exchange"),
     Entry(lazy_pgettext("menu", "协商会"), "forums.forums", feature="forums"),
+    Entry(_l("报表"), "reports.open_area_overview"),
     Entry(_l("帮助和代办"), "front.help_page"),
 )
 
@@ -96,6 +97,7 @@ STAFF_PAGES = (
     Entry(lazy_pgettext("menu", "调解和咨询"), "neighbourhood.private", roles=("mediator", "counsel")),
     Entry(lazy_pgettext("menu", "银行业务"), "bank.overview", feature="bank"),
     Entry(_l("我的单位"), "projects.register_contractor"),
+    Entry(_l("报表"), "reports.open_overview", roles=("auditor", "district", "officer", "finance")),
     Entry(_l("审计"), "audits.desk"),
     Entry(lazy_pgettext("menu", "操作记录"), "audits.journal"),
     Entry(_l("邀请居民"), "people.show_invitations", feature="invitations"),

@@ -8,6 +8,7 @@ from typing import Any
 from flask import redirect, render_template, request, url_for
 
 from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
 from micro_projects.cycles.pack import KINDS
 from micro_projects.kernel.refusal import require_found
 from micro_projects.reports import overview, rules
@@ -27,25 +28,34 @@ PAGE_SIZE = 50
 @allow("reports.read")
 def open_overview() -> Any:
     """Redirect to the overview of the user's area in its latest year."""
-    return _redirect_to_own_area("reports.show_overview", needs_projects=False)
+    return _redirect_to_latest("reports.show_overview", _find_own_area())
+
+
+@bp.get("/reports/<place>")
+@allow("reports.read")
+def open_area_overview(place: str) -> Any:
+    """Redirect to the overview of an area's latest year."""
+    return _redirect_to_latest("reports.show_overview", places.place(place))
 
 
 @bp.get("/reports/disclosures")
 @allow("reports.read")
 def open_compliance() -> Any:
     """Redirect to the compliance report of the user's area in its latest year with projects."""
-    return _redirect_to_own_area("reports.show_compliance", needs_projects=True)
+    return _redirect_to_latest("reports.show_compliance", _find_own_area(), needs_projects=True)
 
 
-def _redirect_to_own_area(endpoint: str, *, needs_projects: bool) -> Any:
-    """Choose the widest area that the user oversees, else the one in ``place``, else the district."""
+def _find_own_area() -> Place:
+    """Return the widest area that the user oversees, or else the district."""
     actor = get_actor_or_none()
     if paths := actor.paths("auditor", "district", "officer", "finance") if actor else ():
         place = places.at(min(paths, key=lambda path: path.count("/")))
-    elif code := request.args.get("place"):
-        place = places.place(code)
-    else:
-        place = require_found(places.district(), rules.NO_REPORT)
+        return places.by_id(place.parent_id) if place.level == "grid" and place.parent_id else place
+    return require_found(places.district(), rules.NO_REPORT)
+
+
+def _redirect_to_latest(endpoint: str, place: Place, *, needs_projects: bool = False) -> Any:
+    """Redirect to a report on the area's latest year, or on this year if it has none."""
     years = load_years(place)
     year = max(years, key=lambda y: (needs_projects and years[y], y), default=now().astimezone(ZONE).year)
     return redirect(url_for(endpoint, place=place.code, year=year))
