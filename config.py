@@ -123,6 +123,10 @@ class Settings:
     bank_review_above: int = 500
     """BANK_REVIEW_ABOVE: whole yuan (default 500). Bank lines explained as not project money need a second person,
     and are flagged for the auditor, when one of them or a place's total for the month is above this amount."""
+    log_format: str = "text"
+    """LOG_FORMAT: ``text`` (default) or ``json``, one object per line."""
+    metrics_token: str = ""
+    """METRICS_TOKEN: enables ``/metrics`` for requests with ``Authorization: Bearer …``; at least 16 characters."""
 
     def clock_now(self) -> Clock:
         """Return the time source: the one set by CLOCK, or a demo's or rehearsal's, which is persisted in HOME."""
@@ -210,6 +214,8 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
         listen=read.text("LISTEN", ""),
         workers=read.number("WORKERS", 2),
         signer=read.flag("SIGNER", "1"),
+        log_format=read.text("LOG_FORMAT", "text"),
+        metrics_token=read.text("METRICS_TOKEN", ""),
         bank_review_above=read.number("BANK_REVIEW_ABOVE", 500),
     )
     _check(settings)
@@ -269,6 +275,8 @@ def _check(s: Settings) -> None:
         ("openid" in s.oidc_scope.split(), "OIDC_SCOPE", f"is {s.oidc_scope!r}; it must hold openid"),
         (_clock_ok(s.clock), "CLOCK", f"is {s.clock!r}; give +40d, or 2026-03-02T09:00+08:00"),
         *_storage_rules(s),
+        (s.log_format in ("text", "json"), "LOG_FORMAT", f"is {s.log_format!r}; give text or json"),
+        (not 0 < len(s.metrics_token) < 16, "METRICS_TOKEN", "needs at least 16 characters"),
         (s.workers >= 1, "WORKERS", "must be at least 1"),
         (
             not s.listen or _is_address(s.listen),

@@ -22,6 +22,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import Clock, SystemClock
 from micro_projects.kernel.clock_jump import Steady
+from micro_projects.monitoring import logs
+from micro_projects.monitoring.gauges import TICK_MARK as TICK_MARK
 from micro_projects.paths import top
 from micro_projects.settings import Settings, WrongSetting, from_environment
 from micro_projects.web import (
@@ -34,6 +36,7 @@ from micro_projects.web import (
     optimistic_lock,
     preview,
     request_filters,
+    request_id,
     security,
     templating,
 )
@@ -47,8 +50,6 @@ MAX_REQUEST = 33 * 1024 * 1024
 """Maximum size of a request with an upload, in bytes; fits a roll of 200,000 people."""
 MAX_TEXT = 13 * 1024 * 1024
 """Maximum size of a request without an upload, in bytes."""
-TICK_MARK = "last_tick"
-"""File in HOME that the scheduler touches after every pass."""
 STALE_SECONDS = 60
 CLOCK_MARK = "clock"
 """File in HOME that pairs the wall clock with a monotonic one, to detect clock jumps."""
@@ -97,6 +98,12 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     formatting.init(app)
     security.init(app, settings.base_url)
     errors.init(app)
+    request_id.init(app)
+    logs.init(app, settings.log_format)
+    if settings.metrics_token:
+        from micro_projects.monitoring import metrics
+
+        metrics.init(app)
     form_handling.init(app)
     preview.init(app)
     idempotency.init(app)

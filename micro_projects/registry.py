@@ -47,6 +47,7 @@ PACKAGES = {
     "bulk": "bulk",
     "founding": "founding",
     "reports": "reports",
+    "monitoring": "monitoring",
     "front": "front",
 }
 """Maps each package's short name, used in endpoints and disclosures, to its import path; lowest layer first."""

@@ -8,10 +8,11 @@ import os
 import re
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from copy import copy
 from datetime import datetime, timedelta, tzinfo
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import IO, Any
 
 import click
@@ -121,6 +122,7 @@ def serve() -> None:
     """Run the web workers and the scheduler, listening on 127.0.0.1."""
     from micro_projects.ops import startup
 
+    _share_metrics()
     with application() as app:
         if app.extensions["settings"].demo:
             _fill_demo(app)
@@ -330,6 +332,7 @@ def backup(path: Path) -> None:
     The server can stay running. Keys are not included.
     """
     from micro_projects.community.files.stores import Folder
+    from micro_projects.monitoring.gauges import BACKUP_MARK
     from micro_projects.ops.backup import back_up, say_damaged, say_lost
 
     with application() as app:
@@ -337,6 +340,8 @@ def backup(path: Path) -> None:
         say_damaged(Folder(path / "files"))
         if say_lost():
             raise NotDone(f"{path} holds the database and no stored file; look at MICRO_PROJECTS_STORAGE_URL")
+        with suppress(OSError):  # a backup of a read-only disk still counts as made
+            (app.extensions["settings"].home / BACKUP_MARK).touch()
     click.echo(f"backed up to {path}")
 
 
@@ -376,6 +381,13 @@ def move(url: str) -> None:
         click.echo(f"{one.what:<34} {one.many:>10}  {one.value}")
     click.echo("equal on both sides, and moved. Nothing is written to the old database any more.")
     click.echo("next: set MICRO_PROJECTS_DATABASE_URL to the new address and restart the program")
+
+
+def _share_metrics() -> None:
+    """Give the server's processes one directory for their metrics, before `prometheus_client` is imported."""
+    if os.environ.get("MICRO_PROJECTS_METRICS_TOKEN"):
+        directory = TemporaryDirectory(prefix="micro-projects-metrics-")
+        os.environ["PROMETHEUS_MULTIPROC_DIR"] = click.get_current_context().with_resource(directory)
 
 
 def _fill_demo(app: Flask) -> None:

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from time import perf_counter
 from typing import Any
 
 import sqlalchemy as sa
+from blinker import Signal
 from sqlalchemy import event
 from sqlalchemy.engine import Connection, Engine
 from sqlalchemy.exc import OperationalError
@@ -15,6 +17,9 @@ from sqlalchemy.orm import Session
 from micro_projects.db import sqlite
 from micro_projects.db.engine import configure_engine
 from micro_projects.db.session import db
+
+lock_acquired = Signal()
+"""Sent with the `seconds` that a transaction waited for the write lock."""
 
 
 @contextmanager
@@ -30,11 +35,13 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
     engine = session.get_bind()
     assert isinstance(engine, Engine)
     configure_engine(engine)  # the caller may have brought an engine of its own
+    started = perf_counter()
     with _queue(engine):
         try:
             connection = _begin(session, engine, shared)
             if connection.dialect.name == "postgresql":
                 _postgresql().acquire_write_lock(connection, shared)
+            lock_acquired.send(seconds=perf_counter() - started)
             yield
             session.commit()
         except BaseException:

@@ -153,7 +153,7 @@ def guard_pages(app: Flask) -> None:
         """Before each request except static files and health checks, show the wrong-key error page if the personal
         data key does not fit.
         """
-        if request.endpoint not in ("static", "front.healthz", "front.readyz"):
+        if request.endpoint not in ("static", "front.healthz", "front.readyz", "monitoring.show_metrics"):
             try:
                 once()
             except WrongSetting as wrong:

@@ -20,6 +20,7 @@ from micro_projects.web.context import now
 from micro_projects.web.formatting import day, last_minute, moment
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.idempotency import DONE_BEFORE, SentBefore, was_done, was_left, where_it_led
+from micro_projects.web.request_id import get_request_id
 from micro_projects.web.security import came_from, pressed_here
 from micro_projects.web.transactions import ACTED
 
@@ -206,7 +207,7 @@ def init(app: Flask) -> None:
         """
         from sqlalchemy.exc import DBAPIError
 
-        app.logger.exception("unexpected", extra={"path": request.path})
+        app.logger.exception("unexpected error (request %s)", get_request_id(), extra={"path": request.path})
         if app.config["TESTING"] and not isinstance(error, DBAPIError):
             raise error
         unavailable = is_unavailable(error)

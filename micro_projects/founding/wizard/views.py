@@ -33,7 +33,7 @@ from micro_projects.web.transactions import begin_write
 @bp.before_app_request
 def load_sole_community() -> None:
     """Let every worker process learn of a community that another one has just set up."""
-    if request.endpoint not in ("static", "front.healthz", "front.readyz"):
+    if request.endpoint not in ("static", "front.healthz", "front.readyz", "monitoring.show_metrics"):
         sole_community.load()
 
 

@@ -1,0 +1,5 @@
+"""Permissions for monitoring. A scraper has no account, so the view checks its token."""
+
+from micro_projects.web.access import ANYONE
+
+ACTS = {"monitoring.read": ANYONE}
