@@ -27,7 +27,7 @@ ON_NOTICE = N_("定投票名单时，商议公开还没有期满，所以顺延�
 EXCLUDED = N_("定投票名单时，和它互斥的提案已经立项或者还可能经复议立项，所以顺延。")
 NO_MONEY = N_("上一轮作废以后，剩下的钱不够办它，所以顺延。")
 BUDGET_SPENT = N_("全年的资金剩得不够办它，所以顺延。")
-COUNTED = N_("它还没有列入投票，本年度的表决就已经计票，所以顺延。那一轮即使作废，重新表决也不等它。")
+COUNTED = N_("它还没有列入投票，这一批的表决就已经计票，所以顺延。那一轮即使作废，重新表决也不等它。")
 INCOMPLETE = N_("定投票名单时，表决条件还没有齐，所以顺延。")
 NO_LIST = {
     OBJECTED: N_("上一轮作废以后，异议%(codes)s还没有办结，所以顺延。"),
@@ -100,7 +100,15 @@ def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
         waits = proposal.number is not None and queries.waits_to_be_carried(proposal)
         if waits and queries.entry_of(proposal.author_id, cycle.place_id) is not None:
             notifications.send(
-                [proposal.author_id], notifications.TO_CARRY, proposal, now, year=cycle.year, until=until
+                [proposal.author_id],
+                notifications.TO_CARRY,
+                proposal,
+                now,
+                year=cycle.year,
+                batch=cycle.batch,
+                until=until,
             )
             told.append(proposal)
-    notifications.pass_on(told, notifications.TELL_TO_CARRY, now, year=cycle.year, until=until)
+    notifications.pass_on(
+        told, notifications.TELL_TO_CARRY, now, year=cycle.year, batch=cycle.batch, until=until
+    )
