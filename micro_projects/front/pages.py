@@ -193,9 +193,12 @@ def _at_home(
             votes = replace(line, round=one, standing=Standing(RESOLVE, "voting", one.closes_at))
             if ballot := _open_now(who, line.place, votes, ()):
                 more = [(usual.label, usual.url), *usual.more] if usual else []
-                return replace(
-                    ballot, text=_("上一年度的投票还在进行。%(text)s", text=ballot.text), more=more
+                text = (
+                    _("上一批的投票还在进行。%(text)s", text=ballot.text)
+                    if line.cycle.batch > 1
+                    else _("上一年度的投票还在进行。%(text)s", text=ballot.text)
                 )
+                return replace(ballot, text=text, more=more)
     return usual
 
 
@@ -240,7 +243,9 @@ def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
         "desks": five.desks(place, own, at_hand, len(listed), earlier=earlier, decided=decided),
         "place": place,
         "line": line,
-        "open_now": _open_now(who, place, line, sessions),
+        "open_now": _at_home(who, line, sessions, rounds, now)
+        if line
+        else _open_now(who, place, None, sessions),
         "running": listed,
         "overview": overview.build_overview(place, own, now) if own else None,
         "sessions": [_session_line(s) for s in sessions],

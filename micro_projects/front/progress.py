@@ -182,6 +182,8 @@ def open_to(
     found = rules.offers(visitor, standing, {name for name, url in pages.items() if url})
     if not found:
         return None
+    if now_at and now_at.cycle.pack_hash and pages["propose"] and rules.PROPOSE_NOW not in found:
+        found.append(rules.PROPOSE_NOW)  # between batches, into the project pool
     first, *others = found
     return Open(
         _(first.what),

@@ -16,8 +16,10 @@ from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.cycles import queries as cycles
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
+from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting.freezing import actions as freeze_actions
 from micro_projects.voting.freezing import queries as freezing_queries
+from micro_projects.voting.freezing import shortfall
 from micro_projects.voting.keepers import jobs as keeper_jobs
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.opening import queries as count_queries
@@ -32,6 +34,7 @@ from micro_projects.voting.rounds.rules import ANNOUNCED, COUNTED
 Step = Callable[..., object]
 """A job step, called with (actor, round, now) and the precomputed value if the job has `ahead`."""
 UNFUNDED, EXCLUDED, UNREADY = "unfunded", "excluded", "unready"
+SPENT = "spent"
 SIMPLIFIED = "simplified"
 
 
@@ -67,11 +70,14 @@ def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
             continue
         if void and freeze_actions.waits_after_void(void, now):
             continue
-        if void is None or not freezing_queries.lacks_money(void):
+        short = shortfall.funds_nothing(cycle, candidates)
+        if short and voting_hooks.check_budget_held_elsewhere(cycle.id):
+            continue
+        if not short:
             yield Due(f"{cycle.id}:{due.number}", now)
         else:  # The round number stays free: money and proposals may still come.
             since = max(one.proposal.state_since for one in candidates)
-            yield Due(f"{cycle.id}:{UNFUNDED}:{since.isoformat()}", now)
+            yield Due(f"{cycle.id}:{UNFUNDED if void else SPENT}:{since.isoformat()}", now)
 
 
 def _roll(due: Due) -> enrolment.Listed:
@@ -88,6 +94,8 @@ def freeze(due: Due, now: datetime, roll: enrolment.Listed | None = None) -> Non
     cycle, simplified = cycles.by_id(int(cycle_id)), due.key.endswith(SIMPLIFIED)
     if what == UNFUNDED:
         freeze_actions.leave_unfunded(CLOCK_ACTOR, cycle, now, simplified=simplified)
+    elif what == SPENT:
+        shortfall.defer_unfunded(CLOCK_ACTOR, cycle, now, simplified=simplified)
     elif what == EXCLUDED:
         freeze_actions.leave_excluded(CLOCK_ACTOR, cycle, now, simplified=simplified)
     elif what == UNREADY:

@@ -45,15 +45,15 @@ def test_a_draft_submitted_in_the_last_second_does_not_lapse(story):
     proposal = story.draft()
     with begin_write() as now:
         actions.show_similar(story.as_("resident01"), proposal, now)
-    ends = cycles.phases(story.cycle_id)["proposing"].ends_at
+    ends = cycles.phases(story.cycle_id)["proposing"].ends_at + timedelta(days=30)
     story.clock.move_to(ends)
 
     def submit():
         with begin_write():  # it had its turn a second ago, and is written only now
-            actions.submit(story.as_("resident01"), proposal, ends - timedelta(seconds=1))
+            actions.submit(story.as_("resident01"), proposal, ends - timedelta(seconds=1), may_wait=True)
 
     overtaken(story.app, "proposal.lapse_draft", submit)
-    assert proposal.state == "submitted"
+    assert proposal.state == "pooled"
 
 
 def test_of_two_screenings_only_the_one_still_owed_is_called_late(story):

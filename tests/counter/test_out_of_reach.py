@@ -154,9 +154,9 @@ def test_a_worker_is_led_to_an_author_who_may_carry_a_proposal_on_and_on_to_it(s
     story.pass_days(13)
     (letter,) = asked()
     visits = Visits(inside, clock)
-    assert "带到2027年度" in visits.sees("worker1", "/letters")
+    assert "带到2027年第1批" in visits.sees("worker1", "/letters")
     assert proposal.code in visits.sees("worker1", letter.url)
-    assert "带到下一年度" in visits.sees("worker1", f"/proposals/{proposal.code}")
+    assert "带到下一批" in visits.sees("worker1", f"/proposals/{proposal.code}")
 
 
 def test_the_workers_hear_whom_of_those_drawn_for_a_forum_they_must_ask(inside, clock, founded):

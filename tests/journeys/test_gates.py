@@ -85,13 +85,13 @@ def opening(stage: Stage, year: Year) -> None:
 
 
 def proposals(stage: Stage, year: Year) -> tuple[str, str]:
-    """P2, P3: not early, not by another community, not one's own second."""
+    """P2, P3: early only into the pool, not by another community, not one's own second."""
     draft = _draft(stage, "resident01")
-    says(refused(stage, "resident01", draft, draft), "不在提案征集期内")
+    assert stage.by("resident01").submit(draft, "/submit").path == "/proposals/FT-LH-K1/receipt"
     says(refused(stage, "neighbour01", f"{BASE}/proposals/new", title="别的社区的提案"), "名册")
     proposing.see_through(stage, "FT-LH-2026-C1")
     stage.go(year._at("proposing_from", 10))
-    first = stage.by("resident01").submit(draft, "/submit").path.split("/")[2]
+    first = "FT-LH-2026-001"  # taken from the pool
     second = proposing.propose(stage, BASE, "resident02", LAST_YEAR[1])
     says(refused(stage, "resident01", f"/proposals/{first}", f"/proposals/{first}/second"), "自己")
     says(refused(stage, "neighbour01", f"/proposals/{first}", f"/proposals/{first}/second"), "名册")

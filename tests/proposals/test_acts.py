@@ -131,6 +131,9 @@ def test_the_window_is_closed(story: Story) -> None:
     story.clock.move_to(ends)
     refused("not_proposing", lambda now: actions.submit(story.as_("resident01"), draft, now))
     story.pass_days(1)
+    assert queries.by_id(draft.id).state == "draft", "it can still enter the pool"
+    story.clock.move_to(ends + timedelta(days=29))
+    story.pass_days(1)
     assert queries.by_id(draft.id).state == "lapsed"
 
 

@@ -125,23 +125,23 @@ def test_what_a_signature_is_needed_for_is_printed(story: Story, client: Client)
 
 def test_a_draft_sent_too_late_is_not_called_kept(story: Story, client: Client) -> None:
     saved = story.draft().code
-    client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
     new = "/c/FT-LH/2026/proposals/new"
     over = cycles.phases(story.cycle_id)["proposing"].ends_at
     assert over is not None
-    story.clock.move_to(over)
+    story.clock.move_to(over + timedelta(days=29))
+    story.pass_days(1)
+    client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
     typed = {"title": "楼道灯不亮", "problem": "晚上看不见台阶。", "save": "1"}
-    for address, kept in ((new, False), (f"/proposals/{saved}/edit", True)):
-        told = client.post(address, data=typed)
-        assert told.status_code == 409
-        assert "刚才写的没有保存" in told.text
-        assert "晚上看不见台阶。" in told.text, "to take along"
-        assert "日期还没有定" in told.text
-        assert (f"/proposals/{saved}" in told.text) is kept
+    told = client.post(f"/proposals/{saved}/edit", data=typed)
+    assert told.status_code == 409
+    assert "刚才写的没有保存" in told.text
+    assert "晚上看不见台阶。" in told.text, "to take along"
+    assert f"/proposals/{saved}" in told.text
+    assert client.post(new, data=typed).status_code == 303
     assert client.post(f"/proposals/{saved}/submit").headers["Location"] == f"/proposals/{saved}"
     page = client.get(f"/proposals/{saved}").text
-    assert "不再往下办" in page
-    assert "继续填写" not in page
+    assert "已经过期" in page
+    assert f"{new}?again={saved}" in page
 
 
 def test_whose_draft_ended_hears_of_it_and_goes_on_next_year(story: Story, client: Client) -> None:

@@ -147,7 +147,7 @@ def test_the_author_of_a_deferred_one_is_told_when_it_can_be_carried_on(story, c
     story.pass_days(13)
     assert told(notifications.TO_CARRY) == [author.id]
     sign_in(client, "resident01")
-    assert "可以连同附议带到2027年度" in client.get("/letters").text
+    assert "可以连同附议带到2027年第1批" in client.get("/letters").text
     with begin_write() as now:
         actions.carry(author, proposal, cycles.by_id(following), now)
     story.pass_days(30)

@@ -7,7 +7,7 @@ from datetime import datetime, time, timedelta
 from typing import TYPE_CHECKING
 
 from micro_projects.cycles import queries as cycles
-from micro_projects.demo import evaluating, neighbours
+from micro_projects.demo import batches, evaluating, neighbours
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.pictures import picture
 from micro_projects.execution.project import queries as projects
@@ -146,6 +146,7 @@ def judge(stage: Stage, cast: Cast) -> None:
     for one in among(cast, "defect"):
         neighbours.mend(stage, one.code, one.contractor)
     stage.until(lambda: _is_ended(stage), 60, "the year ends")
+    batches.close_year(stage, f"/c/{COMMUNITY}/2026")
 
 
 def _slips(stage: Stage, one: Played) -> Sequence[str]:

@@ -130,7 +130,7 @@ def test_a_proposals_life_tells_of_no_vote_that_was_not_held(story: Story, sees)
     *_, c = five_thousand_left(story, with_district=True)
     story.to(story.clock.now() + timedelta(days=30))
     page = sees("resident02", f"/proposals/{c}")
-    assert (page.count("居民投票未入选"), page.count("没有重新表决，本年度不办")) == (1, 1)
+    assert (page.count("居民投票未入选"), page.count("没有重新表决，这一批不办")) == (1, 1)
 
 
 def test_what_its_group_keeps_out_is_not_said_to_have_lacked_money(story: Story, sees) -> None:

@@ -113,7 +113,7 @@ def test_one_whose_conditions_were_lacking_says_so(story, client):
     story.close()
     story.adopt()
     page = client.get(f"/proposals/{late.code}").get_data(as_text=True)
-    assert ("本年度的表决已经结束" in page, "可以再表决" in page) == (True, False)
+    assert ("这一批的表决已经结束" in page, "可以再表决" in page) == (True, False)
 
 
 def test_a_chosen_one_waits_for_its_objection(voting, client):

@@ -102,8 +102,8 @@ def test_what_is_under_way_when_the_result_stands_is_deferred(story: Story, sees
     assert [one.kind for one in entries_of(late.ref)].count("proposal.moved") == 2  # begun, deferred
     moved = [one for one in entries_of(late.ref) if one.kind == "proposal.moved"]
     told = "".join(part.body.decode() for one in moved for part in parts(one))
-    assert ("可以再表决" in told, "可以带到下一年度" in told) == (False, True)
-    assert "《夜间照明》没有赶上本年度的表决，顺延" in sees("resident01", "/letters")
+    assert ("可以再表决" in told, "可以带到下一批" in told) == (False, True)
+    assert "《夜间照明》没有赶上这一批的表决，顺延" in sees("resident01", "/letters")
     assert "已经计票，所以顺延" in sees("resident02", f"/proposals/{late.code}")
 
 
@@ -172,7 +172,7 @@ def test_its_page_tells_until_when_it_is_carried_without_further_statements(stor
     with story.app.test_request_context():
         assert "期限也过了" in first_sentence(load_proposal_page(late.code), None, until)
     story.pass_days(14)
-    assert last_minute(until) in sees("resident01", address).partition("带到下一年度")[2]
+    assert last_minute(until) in sees("resident01", address).partition("带到下一批")[2]
 
 
 def test_what_stays_deferred_is_promised_no_step_that_does_not_follow(story: Story, sees) -> None:

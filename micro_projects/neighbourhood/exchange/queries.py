@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from typing import Any, NamedTuple
 
-from sqlalchemy import BindParameter, ColumnElement, Select, and_, exists, func, or_, select
+from sqlalchemy import BindParameter, ColumnElement, Select, and_, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places.models import Place
-from micro_projects.cycles.models import Cycle, Phase
+from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.extensions import db
@@ -282,15 +282,12 @@ def words(need: Need) -> str:
 def time_to_propose(
     place_id: int | InstrumentedAttribute[int], now: datetime | BindParameter[datetime]
 ) -> ColumnElement[bool]:
-    """Build the SQL condition that a community has an open cycle whose proposal period has not ended."""
+    """Build the SQL condition that a community takes proposals: at any time once it has opened a cycle."""
     of_cycle = get_alias(SubjectRow, "cycle")
     return exists().where(
         of_cycle.id == Cycle.id,
         of_cycle.place_id == place_id,
-        Cycle.state == "open",
-        Phase.cycle_id == Cycle.id,
-        Phase.name == "proposing",
-        or_(Phase.ends_at.is_(None), Phase.ends_at > now),
+        Cycle.pack_hash.is_not(None),
     )
 
 

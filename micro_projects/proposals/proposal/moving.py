@@ -26,9 +26,9 @@ STEPPED = {
     "defer": N_("提案%(code)s《%(title)s》顺延，不进入这一轮；条件具备后可以再表决。"),
     "ask_district": N_("提案%(code)s《%(title)s》由议事会提请区里复议。"),
     "expire": N_(
-        "提案%(code)s《%(title)s》因异议成立要修改文本，提案人到期没有修改，就此终止；下一年度可以重新提出。"
+        "提案%(code)s《%(title)s》因异议成立要修改文本，提案人到期没有修改，就此终止；下一批可以重新提出。"
     ),
-    "lapse": N_("提案%(code)s《%(title)s》到年度结束时没有交付表决，随年度终止；下一年度可以重新提出。"),
+    "lapse": N_("提案%(code)s《%(title)s》到这一批结束时没有交付表决，就此终止；下一批可以重新提出。"),
 }
 """Log messages for transitions that no other public entry reports."""
 BY_OFFICE = STEPPED | {
@@ -81,8 +81,8 @@ MINUTED_ELSEWHERE = {
 }
 """Log messages used when the session's minutes belong to another cycle."""
 NOT_VOTED_AGAIN = N_("提案%(code)s《%(title)s》不再表决：异议成立以后文本没有修改，不能审定。")
-AFTER_COUNT = N_("提案%(code)s《%(title)s》没有赶上本年度的表决，顺延；附议保留，可以带到下一年度。")
-AFTER_UPHELD = N_("提案%(code)s《%(title)s》因对决议公开的异议成立而顺延；附议保留，可以带到下一年度。")
+AFTER_COUNT = N_("提案%(code)s《%(title)s》没有赶上这一批的表决，顺延；附议保留，可以带到下一批。")
+AFTER_UPHELD = N_("提案%(code)s《%(title)s》因对决议公开的异议成立而顺延；附议保留，可以带到下一批。")
 PLACE_TAKEN = N_("提案%(code)s《%(title)s》不再表决：和它互斥的提案已经立项，或者还可能经复议立项。")
 
 

@@ -15,7 +15,7 @@ from micro_projects.web.i18n.messages import build_message
 
 SUBMITTED = N_("提案《%(title)s》已收到，编号%(code)s。接下来征集%(needed)d人附议，%(until)s截止。")
 SECONDED = N_("提案《%(title)s》附议人数已够，接下来由街道初审。")
-NOT_SECONDED = N_("提案《%(title)s》附议人数不足，本年度没有进入初审。下一年度欢迎再提。")
+NOT_SECONDED = N_("提案《%(title)s》附议人数不足，这一批没有进入初审。下一批欢迎再提。")
 SCREENED_IN = N_("提案《%(title)s》通过初审，将在提议公开里公示。")
 SCREENED_OUT = N_("提案《%(title)s》没有通过初审，理由写在提案页；可以向议事会申诉一次。")
 READMITTED = N_("提案《%(title)s》的申诉成立，恢复为通过初审，并补充公示。")
@@ -25,7 +25,7 @@ AMEND = N_("对提案《%(title)s》的异议成立，请修改文本；修改�
 AMEND_FOR_VOTE = N_("对提案《%(title)s》的异议成立，请修改文本；修改后重新征求意见，才能再由议事会表决。")
 AMEND_DEFERRED = N_("对提案《%(title)s》的异议成立，请修改文本；它仍然顺延，不因修改而重新表决。")
 UPHELD_CARRIED = N_(
-    "对提案《%(title)s》的异议成立。它已经带到下一年度（%(code)s），原来这一件不用再修改，也不重新表决。"
+    "对提案《%(title)s》的异议成立。它已经带到下一批（%(code)s），原来这一件不用再修改，也不重新表决。"
 )
 APPEALED = N_(
     "您对提案《%(title)s》初审的申诉已收到，议事会应在%(until)s前决定；开会前会通知您到场说明。"
@@ -45,18 +45,18 @@ REFUSED_BY_DISTRICT = N_("提案《%(title)s》区里不予审定，依据写在
 DISTRICT_ASKED = N_("议事会已把提案《%(title)s》提请区里复议，区里决定以后再告诉您。")
 DISTRICT_NOT_ASKED = N_("议事会表决过，不把提案《%(title)s》提请区里复议。")
 REFUSED_FINALLY = N_("提案《%(title)s》终局不予审定。")
-LAPSED = N_("提案《%(title)s》随本年度结束而终止。")
+LAPSED = N_("提案《%(title)s》随这一批结束而终止。")
 UNSENT = N_("您的草稿《%(title)s》很久没有提交，已经过期。文字还看得到，随时可以接着用。")
 POOLED = N_("已收到您的提案《%(title)s》，编号%(code)s。它在项目库里等下一批，现在就可以请邻居附议。")
 POOL_LAPSED = N_("您的提案《%(title)s》在项目库里等了一年，没有批次办理，就此终止；还想办的，可以重新提出。")
-DEFERRED = N_("提案《%(title)s》顺延；附议保留，可以带到下一年度。")
+DEFERRED = N_("提案《%(title)s》顺延；附议保留，可以带到下一批。")
 AFTER_COUNT = N_(
-    "提案《%(title)s》进入商议时，本年度的表决已经计票，所以顺延；附议保留，下一年度征集时可以带过去。"
+    "提案《%(title)s》进入商议时，这一批的表决已经计票，所以顺延；附议保留，下一批征集时可以带过去。"
 )
-MISSED_VOTE = N_("提案《%(title)s》没有赶上本年度的表决，顺延；附议保留，下一年度征集时可以带过去。")
-LAPSED_DEFERRED = N_("顺延的提案《%(title)s》随本年度结束而终止；下一年度征集时，可以带着附议再提。")
+MISSED_VOTE = N_("提案《%(title)s》没有赶上这一批的表决，顺延；附议保留，下一批征集时可以带过去。")
+LAPSED_DEFERRED = N_("顺延的提案《%(title)s》随这一批结束而终止；下一批征集时，可以带着附议再提。")
 TO_CARRY = N_(
-    "您顺延的提案《%(title)s》可以连同附议带到%(year)d年度：请在%(until)s前到提案页按一下，或者请社区工作者代办。"
+    "您顺延的提案《%(title)s》可以连同附议带到%(year)d年第%(batch)d批：请在%(until)s前到提案页按一下，或者请社区工作者代办。"
 )
 ASK_COMES = N_(
     "提案《%(title)s》街道不予审定。议事会要提请区里复议的，应在%(until)s前表决，请列入下一次会议。"
@@ -87,7 +87,7 @@ TELL_TO_AMEND = N_(
     "对提案《%(title)s》的异议成立，提案人收不到消息。请告诉本人：要按期修改文本，窗口可以代办。"
 )
 TELL_TO_CARRY = N_(
-    "顺延的提案《%(title)s》可以连同附议带到%(year)d年度，提案人收不到消息。请在%(until)s前问本人带不带，窗口可以代办。"
+    "顺延的提案《%(title)s》可以连同附议带到%(year)d年第%(batch)d批，提案人收不到消息。请在%(until)s前问本人带不带，窗口可以代办。"
 )
 _AT_ONCE = frozenset({SCREENED_OUT, AMEND, AMEND_FOR_VOTE, TAKEN_BACK, URGENT, CARRIED, APPEAL_LATE, OVERDUE})
 """Messages sent immediately because a deadline is running, although they mention none."""

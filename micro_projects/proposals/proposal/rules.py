@@ -129,7 +129,7 @@ APPEAL_USED = Refusal(
 APPEAL_OVER = Refusal(
     "appeal_over",
     N_("申诉期已在%(until)s结束。"),
-    N_("初审结果已经生效；可以在下一年度修改后重新提出。"),
+    N_("初审结果已经生效；可以在下一批修改后重新提出。"),
 )
 TEXT_CHANGED = Refusal(
     "text_changed",
@@ -144,7 +144,7 @@ RERUN_PENDING = Refusal(
 NEVER_REWRITTEN = Refusal(
     "never_rewritten",
     N_("对这件提案文本的异议成立时，它已经列入表决，文本没有修改、没有重新商议，不能立项。"),
-    N_("请以决议程序违反本办法为由不予立项；提案人下一年度可以重新提出。"),
+    N_("请以决议程序违反本办法为由不予立项；提案人下一批可以重新提出。"),
 )
 BEING_VOTED_ON = Refusal(
     "being_voted_on",
@@ -155,15 +155,15 @@ MEETING_NEEDED = Refusal(
     "meeting_needed", N_("审定要写明街道会议的文号和日期。"), N_("请补上会议文号和开会日期。"), 422
 )
 NOT_DEFERRED = Refusal(
-    "not_deferred", N_("只有顺延的提案可以带到下一年度。"), N_("其他提案请重新提出，欢迎引用原来的文字。")
+    "not_deferred", N_("只有顺延的提案可以带到下一批。"), N_("其他提案请重新提出，欢迎引用原来的文字。")
 )
 ALREADY_CARRIED = Refusal(
     "already_carried", N_("这件提案已经带到新的年度。"), N_("请打开新年度里的那一件查看。")
 )
 NO_NEXT_CYCLE = Refusal(
     "no_next_cycle",
-    N_("本社区下一年度还没有启动。"),
-    N_("下一年度开始征集后再来办；附议会一直保留。"),
+    N_("本社区下一批还没有启动。"),
+    N_("下一批开始征集后再来办；附议会一直保留。"),
 )
 ASK_OVER = Refusal("ask_over", N_("提请区里复议的期限已经过了。"), N_("不予审定的决定已经生效。"))
 

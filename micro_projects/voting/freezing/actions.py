@@ -34,6 +34,7 @@ from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting.freezing import queries as freezing_queries
 from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, budget_of, frozen
 from micro_projects.voting.freezing.queries import Candidate
+from micro_projects.voting.freezing.shortfall import funds_nothing
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.groups import rules as group_rules
 from micro_projects.voting.rounds import enrolment, notifications, queries, record_content, rules, telling
@@ -178,6 +179,7 @@ def freeze(
     for void in queries.list_by_procedure(cycle.id, simplified)[-1:] if number > 1 else ():
         require(void.state == "void", rules.NOT_ROUND_YET)
         require(not (waits_after_void(void, now) or freezing_queries.lacks_money(void)), rules.NOT_ROUND_YET)
+    require(not funds_nothing(cycle, candidates), rules.NOT_ROUND_YET)  # another batch may have been first
     ready = [c.proposal for c in candidates if c.standing.ready]
     # Must precede any audit entry written by this transaction.
     roll = enrolment.read(cycle.pack.unit, cycle.place_id, ahead)

@@ -292,7 +292,7 @@ def test_a_version_owed_has_an_end(proposing, kind, begin):
     assert said.count(STEPPED["expire"]) == 1
     page = proposing.app.test_client().get(f"/proposals/{proposal.code}").text
     assert "到期没有新的文本，提案失效" in page
-    assert "随年度" not in page
+    assert "随这一批" not in page
 
 
 def test_d3_substance_defers_it_and_its_money_stays_in_the_pool(proposing):

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from execution.projects.test_never_stuck import held, sum_of
 
+from makers.batches import close_year
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.execution import checks
@@ -201,6 +202,7 @@ def test_once_the_year_is_over_what_was_asked_back_goes_to_the_treasury(
     ended(works, pages, "terminated", 4_000)
     works.pass_days(31)
     assert works.cycle.state == "ended"
+    close_year(works)
     returned = ledger.balance(works.cycle_id, "returned")
     back(pages, 1)
     assert ledger.balance(works.cycle_id, "returned") == returned + Money.yuan(2_800)

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from sqlalchemy import select
 
+from makers.batches import close_year
 from makers.project_pages import ProjectPages
 from makers.projects import Works, credit
 from micro_projects.community.letters.models import Letter
@@ -265,6 +266,7 @@ def test_an_advance_that_never_comes_back_does_not_keep_the_year_open(works: Wor
     works.pass_days(limit(works, "reclaim") + 0.1)
     assert not asked_queries.is_unfinished(works.cycle_id)
     assert works.cycle.state == "ended"  # the clock saw it
+    close_year(works)
     returned = ledger.balance(works.cycle_id, "returned")
     with begin_write() as now:
         termination_actions.record_reclaim(works.as_("finance"), works.project, now)

@@ -355,18 +355,17 @@ def asked_to_propose(visits: Visits, at: str) -> set[bool]:
 
 
 @pytest.mark.each_database
-def test_after_the_window_nobody_is_asked_to_propose(visits: Visits) -> None:
+def test_after_the_window_a_need_can_still_become_a_proposal(visits: Visits) -> None:
     at = listed(visits)
     visits.days(14)
     assert asked_to_propose(visits, at) == {True}
     assert visits.sees("resident05", "/letters").count("按一下就行") == 1
     visits.days(60)
-    assert asked_to_propose(visits, at) == {False}
-    assert "到征集时间再来" in visits.sees("resident05", at)
+    assert asked_to_propose(visits, at) == {True}
     listed(visits)
     visits.days(14)
     told = visits.sees("resident05", "/letters")
-    assert (told.count("按一下就行"), told.count("它留在列表里")) == (1, 1)
+    assert (told.count("按一下就行"), told.count("它留在列表里")) == (2, 0)
 
 
 def test_nor_is_who_left_the_roll(visits: Visits) -> None:
