@@ -250,7 +250,12 @@ def milestone(stage: Stage, work: Work, number: int) -> None:
         files={"file": ("site.jpg", picture(work.code, number), "image/jpeg")},
         alt=f"{work.title}第{number}个节点完成后的现场",
     )
-    stage.by(work.contractor).submit(f"{path}/deliver", "/deliver", text="按图施工完成，材料合格证附后。")
+    page, line = stage.by(work.contractor).get(f"{path}/deliver"), {}
+    if "lines-0-title" in page.form("/deliver").offered:  # a service or goods
+        today = stage.clock.at.astimezone(ZONE).date().isoformat()
+        line = {"lines-0-delivered_on": today, "lines-0-title": work.title, "lines-0-quantity": "12"}
+    text = "按合同完成，记录附后。" if line else "按图施工完成，材料合格证附后。"
+    stage.by(work.contractor).send(page, "/deliver", text=text, **line)
     stage.pass_days(1)
     stage.by(work.supervisors[0]).submit(
         f"{path}/inspect",
@@ -293,14 +298,9 @@ def accept(stage: Stage, works: Sequence[Work], *, rectified: Work | None) -> No
     for work in works:
         _request_acceptance(stage, work)
         _look(stage, work, fault=work is rectified)
-        today = stage.clock.at.astimezone(ZONE).date()
-        page = stage.by("officer").submit(
-            f"/projects/{work.code}/acceptance/accept",
-            "/accept",
-            signed_by="管养单位经办人",
-            signed_on=f"{today:%Y-%m-%d}",
-            in_use_on=f"{today:%Y-%m-%d}",
-        )
+        page = stage.by("officer").get(f"/projects/{work.code}/acceptance/accept")
+        signer = {"signed_by": "管养单位经办人"} if "signed_by" in page.form("/accept").offered else {}
+        page = stage.by("officer").send(page, "/accept", **signer)
         stage.step("X8", "监督员会签，街道确认验收，移交管养单位", page)
     _say_how_it_is(stage, rectified or works[0])
     pay(stage, [(work, "milestone:2", work.parts[1]) for work in works])
@@ -354,8 +354,12 @@ def _say_how_it_is(stage: Stage, work: Work) -> None:
 
 def _request_acceptance(stage: Stage, work: Work) -> None:
     """Demo step: request acceptance as the contractor, with before and after photos."""
-    stage.by(work.contractor).submit(
-        f"/projects/{work.code}/acceptance/request",
+    page = stage.by(work.contractor).get(f"/projects/{work.code}/acceptance/request")
+    if "asked" in page.form("/request").offered:  # a service
+        stage.by(work.contractor).send(page, text="约定的场次都已完成。", asked="20", satisfied="19")
+        return
+    stage.by(work.contractor).send(
+        page,
         files={
             "before": ("before.jpg", picture(work.code, 0), "image/jpeg"),
             "after": ("after.jpg", picture(work.code, 9), "image/jpeg"),
@@ -383,7 +387,8 @@ def release_retention(stage: Stage, code: str) -> None:
         until, retention = project.retention_until, ledger.balance(project.id, "retention")
         login = awarded(stage, code)[0]
         number = 1 + len(projects.payments(project.id))
-    assert until is not None
+    if until is None or not retention:
+        return
     stage.go(datetime.combine(until, time(10), ZONE), timedelta(days=20))
     work = Work(code, project.title, project.approved, contractor=login, payments=number - 1)
     pay(stage, [(work, "retention", retention)])

@@ -23,6 +23,7 @@ from micro_projects.execution.project.closing import SETTLED
 from micro_projects.execution.project.models import Project, Wait
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import HOLDERS, WAITS
+from micro_projects.execution.purchases.checks import check_purchases
 from micro_projects.execution.settlement.models import Settlement
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
@@ -267,6 +268,7 @@ CHECKS = (
     payments,
     work,
     waits,
+    check_purchases,
     check_opening_balances,
     *ending_checks.CHECKS,
 )

@@ -13,6 +13,8 @@ from micro_projects.kernel.refusal import N_
 
 TITLES = {
     "procure": N_("项目“%(project)s”：邀请报价"),
+    "purchase": N_("项目“%(project)s”：购买或自办，办完登记报销"),
+    "claim_receipts": N_("项目“%(project)s”：更正票据，重新报销"),
     "open": N_("项目“%(project)s”：开启报价"),
     "award": N_("项目“%(project)s”：确定中选单位"),
     "contract": N_("项目“%(project)s”：签订合同"),

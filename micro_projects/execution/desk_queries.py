@@ -97,7 +97,7 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
         for h in actor.holdings
         if h.role in OFFICES
     ]
-    if "contractor" in actor.roles:
+    if actor.roles & {"contractor", "worker"}:
         mine.append(and_(Wait.holder == "contractor", _of_firm(actor.id)))
     if "supervisor" in actor.roles:
         mine.append(and_(Wait.holder == "supervisor", Wait.project_id.in_(supervised)))
@@ -182,6 +182,12 @@ def _turn_of(role: str) -> ColumnElement[bool]:
     once they are overdue.
     """
     own, account = Wait.holder == role, Wait.what.in_(OF_ACCOUNT)
+    if role == "worker":  # also enters the documents of providers that work on paper
+        on_paper = select(Contract.id).join(Contractor, Contractor.id == Contract.contractor_id)
+        on_paper = on_paper.where(
+            Contract.project_id == Wait.project_id, Contract.ended_at.is_(None), Contractor.on_paper
+        )
+        return own | ((Wait.holder == "contractor") & on_paper.exists())
     if role == "district":
         return account & (own | Wait.overdue_at.is_not(None))
     if role == "officer":

@@ -10,6 +10,7 @@ from micro_projects.execution.payments.rules import SENT_BACK
 from micro_projects.execution.procurement.rules import FIRM_SUSPENDED, OVERSEERS, VOID, WHYS
 from micro_projects.execution.project.machine import MILESTONE_STATES, PAYMENT_KINDS, STATES, VARIATION_STATES
 from micro_projects.execution.project.rules import HOLDERS, WAITS
+from micro_projects.execution.purchases.rules import METHODS
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
 
@@ -203,13 +204,37 @@ KINDS = (
         N_("项目状态改变、而没有其他公开时公开：从什么状态到什么状态。"),
         "project.move",
     ),
+    DisclosureKind(
+        "project.date_announced",
+        N_("日期预告"),
+        N_("社区自办或直接购买的项目，预告活动或到货的日期。"),
+        "project.announce_date",
+    ),
+    DisclosureKind(
+        "project.delivered",
+        N_("场次和到货"),
+        N_("提交节点时公开服务的场次和参加人数，或货物的到货日期和数量。"),
+        "project.deliver",
+    ),
+    DisclosureKind(
+        "project.receipts",
+        N_("报销票据"),
+        N_("申请报销时公开经办人和每张票据的商家、用途、金额。"),
+        "project.claim_receipts",
+    ),
+    DisclosureKind(
+        "project.paper_entered",
+        N_("代录材料"),
+        N_("工作人员替承接单位录入纸质材料时，公开代录人和材料的校验值。"),
+        "project.enter_paper",
+    ),
     *ending_disclosures.KINDS,
 )
 
 CODES = ending_disclosures.CODES | {
     **imported_disclosures.CODES,
     "holder": HOLDERS,
-    "method": {"single": N_("一家报价"), "several": N_("多家报价")},
+    "method": {"single": N_("一家报价"), "several": N_("多家报价"), **METHODS},
     "money.cause": SENT_BACK,
     "money.kind": PAYMENT_KINDS,
     "notice.state": MILESTONE_STATES,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
@@ -18,10 +18,12 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.page_queries import MilestoneLine, ProjectPage
-from micro_projects.execution.project.rules import RUNNING
+from micro_projects.execution.project.rules import BEING_ACCEPTED, RUNNING
+from micro_projects.execution.purchases.actions import can_purchase
 from micro_projects.kernel.actor import Actor
 from micro_projects.web.access import may
 from micro_projects.web.formatting import ZONE, moment
@@ -90,7 +92,17 @@ def offers(seen: Seen, by: Actor | None, now: datetime) -> list[Offer]:
         return may(by, act, project.place_id, project.path)
 
     found: list[Offer] = []
-    for rule in (_resident, _officer, _contractor, _supervisor, _worker, _finance, _ending):
+    for rule in (
+        _resident,
+        _purchase,
+        _officer,
+        _contractor,
+        _clerk,
+        _supervisor,
+        _worker,
+        _finance,
+        _ending,
+    ):
         found += rule(seen, by, now, can)
     known: dict[str, Offer] = {}
     for offer in found:
@@ -124,7 +136,13 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     whole, state = seen.whole, seen.whole.project.state
     made: list[Offer] = []
     if state == "funded":
-        made.append(Offer(_("邀请报价"), _at(seen, "procure")))
+        made.append(
+            Offer(
+                _("邀请报价"),
+                _at(seen, "procure"),
+                optional=whole.project.by_kind and can_purchase(whole.project),
+            )
+        )
     if state == "procuring" and whole.award:
         held = seen.gate("E1", now, _("中选公示还没有结束。")) or _while_ending(seen)
         made.append(Offer(_("签订合同"), _at(seen, "contract"), held, apart=True))
@@ -134,8 +152,8 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
             _to_open(seen, now) or Offer(_("查看报价、确定中选单位"), _at(seen, "procurement"), changing)
         )
     if state == "contracted":
-        made.append(Offer(_("登记开工"), _at(seen, "start")))
-    if state == "settling" and whole.settlement is None:
+        made.append(_to_start(seen))
+    if state == "settling" and whole.settlement is None and not whole.project.purchase:
         made.append(Offer(_("查看决算和违约金"), _at(seen, "account")))
     if state == "acceptance":
         made += _to_accept(seen, by)
@@ -150,7 +168,21 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         made += _to_stop(seen)
     if state == "suspended":
         made += [Offer(_("恢复实施"), _at(seen, "resume")), *_to_replace(seen)]
-    return made + _to_confirm(seen, by, can)
+    return made + _to_invite(seen) + _to_confirm(seen, by, can)
+
+
+def _to_invite(seen: Seen) -> list[Offer]:
+    """Return the action to add a provider to the register, until the project has one."""
+    if seen.whole.project.state not in ("funded", "procuring") or seen.whole.award:
+        return []
+    return [Offer(_("邀请承接单位"), url_for("projects.invite_provider"), optional=True)]
+
+
+def _to_start(seen: Seen) -> Offer:
+    """Return the action to record the start, worded for the project's kind."""
+    return Offer(
+        _("登记开工") if seen.whole.project.paperwork == "works" else _("登记开始实施"), _at(seen, "start")
+    )
 
 
 def _to_vary(seen: Seen, variation: Variation, by: Actor) -> list[Offer]:
@@ -200,6 +232,51 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         return [*_to_quote(seen, by, now), *_not_chosen(seen, now)]
     if whole.contractor is None or whole.contractor.person_id != by.person_id:
         return _not_chosen(seen, now)
+    return _list_contract_steps(seen, now)
+
+
+def _purchase(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
+    """Return the actions of a small purchase: record it, then correct it or verify corrected receipts."""
+    project = seen.whole.project
+    if project.by_kind and can("project.purchase") and can_purchase(project):
+        blocked = () if parties.supervisors(project) else (_("要先抽出居民监督员。"),)
+        return [
+            *([Offer(_("抽取居民监督员"), f"/projects/{project.code}/oversight")] if blocked else []),
+            Offer(_("登记完成情况并报销"), _at(seen, "record_purchase"), blocked, apart=True),
+            Offer(_("预告活动或到货日期"), _at(seen, "announce_date"), optional=True),
+        ]
+    if not project.purchase:
+        return []
+    made = _to_verify(seen, by) if can("project.accept") else []
+    if not (can("project.claim_receipts") and parties.acts_for(by, project, seen.whole.contractor)):
+        return made
+    if seen.whole.balances["contracted"] and not (seen.payments or seen.whole.balances["paid"]):
+        made.append(Offer(_("更正票据，重新报销"), _at(seen, "claim_receipts")))
+    return [
+        *made,
+        *_list_contract_steps(seen, now),
+        Offer(_("登记收款账户"), _at(seen, "enter_payee_account"), optional=True),
+    ]
+
+
+def _clerk(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
+    """Return the actions with which staff enter a provider's paper documents."""
+    whole, invitation = seen.whole, seen.whole.procurement
+    if not can("project.enter_paper") or whole.project.purchase:
+        return []
+    if whole.project.state == "procuring":
+        is_open = invitation and invitation.method == "single" and now < invitation.opens_at
+        return [Offer(_("代录纸质报价"), _at(seen, "enter_quotation"), optional=True)] if is_open else []
+    if not (whole.contract and whole.contractor and parties.is_clerk(by, whole.project, whole.contractor)):
+        return []
+    steps = [one for one in _list_contract_steps(seen, now) if one.url != _at(seen, "vary")]
+    steps.append(Offer(_("登记收款账户"), _at(seen, "enter_payee_account"), optional=True))
+    return [replace(one, label=_("代录：%(step)s", step=one.label)) for one in steps]
+
+
+def _list_contract_steps(seen: Seen, now: datetime) -> list[Offer]:
+    """Return what the project's contractor can do in its current state."""
+    whole, state = seen.whole, seen.whole.project.state
     made: list[Offer] = []
     if state == "executing":
         made += [
@@ -212,12 +289,14 @@ def _contractor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         ][:3]
     if state == "rectifying":
         made.append(Offer(_("逐项整改，附上照片"), _at(seen, "acceptance")))
-    if state == "settling":
+    if state == "settling" and not whole.project.purchase:
         made.append(Offer(_("核对决算草案"), _at(seen, "account")))
     ending = whole.termination
     running = whole.contract is not None and whole.contract.ended_at is None
     if running and ending and ending.carried is None and ending.heard_at is None:
         made.append(Offer(_("说明情况（有人提请终止合同）"), _at(seen, "say_its_side")))
+    if whole.project.purchase:
+        return made
     if state == "executing":
         made.append(_to_ask_acceptance(seen))
     until = whole.project.retention_until
@@ -267,7 +346,7 @@ def _supervisor(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
             _at(seen, "inspect", number=line.milestone.number),
         )
         for line in seen.milestones
-        if line.milestone.state == "delivered"
+        if line.milestone.state == "delivered" and not project.purchase
     ]
     acceptance = seen.whole.acceptance
     if project.state in ("acceptance", "rectifying") and acceptance and acceptance.cosigned_at is None:
@@ -316,6 +395,8 @@ def _payments(seen: Seen, by: Actor, state: str) -> list[PaymentRequest]:
 
 def _to_verify(seen: Seen, by: Actor) -> list[Offer]:
     """Return a button for each payment request that `by` may verify."""
+    if seen.whole.project.purchase and seen.whole.project.state in BEING_ACCEPTED:
+        return []  # part of confirming the acceptance
     return [
         Offer(_("核对第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number), apart=True)
         for one in _payments(seen, by, "requested")
@@ -335,14 +416,15 @@ def _worker(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         )
         for line in seen.milestones
         if line.milestone.state == "inspected"
+        and not seen.whole.project.purchase
         and by.id not in (line.milestone.delivered_by, line.milestone.inspected_by)
     ]
     if state == "procuring" and (opening := _to_open(seen, now)):
         made.append(opening)
     if state == "contracted":
-        made.append(Offer(_("登记开工"), _at(seen, "start")))
+        made.append(_to_start(seen))
     made += _to_verify(seen, by)
-    if state in VARIABLE and seen.variation is None:
+    if state in VARIABLE and seen.variation is None and not seen.whole.project.purchase:
         made.append(Offer(_("提出变更"), _at(seen, "vary"), optional=True))
     return made
 
@@ -364,8 +446,15 @@ def _finance(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     made = [
         Offer(_("拨付第%(n)d号请款", n=one.number), _at(seen, "payment", number=one.number), apart=True)
         for one in _payments(seen, by, "verified")
+        if not whole.project.purchase or whole.project.state in AFTER_SETTLEMENT
     ]
-    if whole.project.state == "settling":
+    if whole.project.state == "settling" and whole.project.purchase:
+        made.append(
+            Offer(
+                _("报销并决算"), _at(seen, "settle_purchase"), seen.gate("E3", now, _("验收公示还没有结束。"))
+            )
+        )
+    elif whole.project.state == "settling":
         paying = (_("还有%(n)d笔请款没有办完。", n=len(seen.payments)),) if seen.payments else ()
         blocked = seen.gate("E3", now, _("验收公示还没有结束。")) or paying
         made.append(Offer(_("办理决算"), _at(seen, "settle"), blocked))

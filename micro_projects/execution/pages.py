@@ -27,6 +27,7 @@ from micro_projects.execution.project.machine import MILESTONE_STATES, STATES, T
 from micro_projects.execution.project.models import Wait
 from micro_projects.execution.project.news import list_news
 from micro_projects.execution.project.waiting import ASKS
+from micro_projects.execution.purchases.rules import METHODS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.money import ZERO, Money
@@ -116,6 +117,8 @@ def _costing(whole: page_queries.ProjectPage, now: datetime) -> tuple[int, Money
     contract = whole.contract
     if contract is None or whole.project.state not in ("contracted", "executing"):
         return None
+    if whole.project.paperwork == "service":  # its delay is known only once the sessions are reported
+        return None
     days = (now.astimezone(ZONE).date() - contract.ends_on).days
     cost = settlement_rules.penalty(contract.amount, contract.penalty, contract.penalty_most, max(days, 0))
     waiver = settlement_queries.waiver(contract) if cost else None
@@ -130,12 +133,29 @@ def _sentence(whole: page_queries.ProjectPage, done: int) -> str:
     state = _(STATES[project.state])
     if project.state == "terminated":
         words = _ended(whole, whole.signer.name if whole.signer else "")
+    elif project.purchase:
+        words = _(
+            "%(method)s，立项金额%(amount)s，已报销%(paid)s，%(state)s。",
+            method=_(METHODS[project.purchase]),
+            amount=project.approved,
+            paid=whole.balances["paid"],
+            state=state,
+        )
     elif whole.award is not None and project.state == "procuring":
         words = _(
             "立项金额%(amount)s，已选定%(firm)s，公示期满后签合同。", amount=project.approved, firm=firm
         )
     elif contract is None or project.state in ("funded", "procuring"):
         words = _("立项金额%(amount)s，%(state)s。", amount=project.approved, state=state)
+    elif project.paperwork == "service" and whole.pause is None:
+        words = _(
+            "由%(firm)s提供服务，%(starts)s至%(ends)s，合同金额%(amount)s，%(state)s。",
+            firm=firm,
+            starts=day(contract.starts_on),
+            ends=day(contract.ends_on),
+            amount=whole.contracted_now,
+            state=state,
+        )
     elif whole.pause is not None:
         words = _(
             "已完成%(done)d%%，现在暂停施工，预计%(day)s恢复。理由：%(reason)s",
@@ -204,7 +224,7 @@ def _flow(whole: page_queries.ProjectPage) -> dict[str, Any]:
     if whole.contract and (whole.contract.ended_at or whole.project.state == "terminated"):
         done = _("已经做的工作和要退回的预付款") if _owed_back(whole) else _("已经做的工作")
         stages.append((done, contracted, ""))
-    elif whole.contract:
+    elif whole.contract and not whole.project.purchase:
         stages.append((_("合同金额"), contracted, _("含变更，已减去决算结余")))
     if whole.contract:
         kept = _("质保金%(sum)s另存", sum=balances["retention"]) if balances["retention"] else ""
@@ -255,6 +275,8 @@ def course(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
         steps[0]["title"] = _("从原有台账导入")
         if contract and not whole.procurement:
             steps = [steps[0], *steps[-3:]]
+    elif project.purchase:
+        del steps[1:3]  # no quotations and no signing
     if project.state != "terminated":
         return steps
     return [step for step in steps if step.get("when")]

@@ -135,7 +135,8 @@ def _acceptance(whole: ProjectPage) -> Document:
     """Build the printable blank acceptance checklist for a project."""
     contract, project = _in_force(whole), whole.project
     titles = [m.title for m in queries.milestones(contract.id)]
-    items = [_(look.text) for look in acceptance_rules.listed(project.kind, titles)]
+    recipients = {"works": [_("管养单位")], "goods": [_("保管人")], "service": []}[project.paperwork]
+    items = [_(look.text) for look in acceptance_rules.listed(project.kind, titles, by_kind=project.by_kind)]
     columns = [
         (_("序号"), "text"),
         (_("查什么"), "text"),
@@ -152,7 +153,7 @@ def _acceptance(whole: ProjectPage) -> Document:
             "", columns, [[n, text, "□", "□", ""] for n, text in enumerate(items, 1)], by_hand=True
         ),
         documents.blanks(_("其他情况"), 3),
-        documents.signatures([_("居民监督员"), _("承接单位"), _("管养单位"), _("街道专员"), _("日期")]),
+        documents.signatures([_("居民监督员"), _("承接单位"), *recipients, _("街道专员"), _("日期")]),
     ]
     return Document(_("验收清单"), whole.place_name, project.code, _at(whole, contract), pieces)
 

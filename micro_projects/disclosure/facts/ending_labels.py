@@ -21,6 +21,16 @@ LABELS = {
     "reply": N_("承接单位的意见"),
     "struck": N_("冲销的是第几号分录"),
     "variations": N_("变更"),
+    "attendance": N_("参加人数"),
+    "claimant": N_("报销人"),
+    "clerk": N_("代录人"),
+    "delivered_on": N_("日期"),
+    "deliveries": N_("场次和到货"),
+    "expenses": N_("票据"),
+    "issued_on": N_("开票日期"),
+    "planned_on": N_("预计活动或到货日期"),
+    "receipt_number": N_("票据号码"),
+    "seller": N_("商家"),
 }
 AT = {
     "disagreements": {"about": N_("对哪里有意见"), "answer": N_("街道答复"), "text": N_("承接单位怎么说")},

@@ -8,11 +8,17 @@ from datetime import date, datetime
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
+from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.execution.acceptance import check_actions as checking
 from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.acceptance.models import Acceptance
+from micro_projects.execution.acceptance.queries import find_skip_reasons
+from micro_projects.execution.kinds import rules as kind_rules
+from micro_projects.execution.kinds.actions import validate_feedback
+from micro_projects.execution.kinds.queries import list_lines
+from micro_projects.execution.kinds.rules import Feedback
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose, is_of_the_last, on, post, take
@@ -24,10 +30,17 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 ACCEPTED = N_(
     "项目%(code)s“%(title)s”验收合格，%(in_use)s启用，由%(maintainer)s管养。任何人可以在公示期内提出异议。"
+)
+GOODS_ACCEPTED = N_(
+    "项目%(code)s“%(title)s”验收合格：到货%(total)d件，由%(custodian)s保管。任何人可以在公示期内提出异议。"
+)
+SERVICE_ACCEPTED = N_(
+    "项目%(code)s“%(title)s”验收合格：服务%(count)d场，%(total)d人次参加；%(asked)d人反馈，%(satisfied)d人满意。"
+    "服务不留下设施，管养和保修不适用。任何人可以在公示期内提出异议。"
 )
 REQUESTED = N_("项目%(code)s“%(title)s”申请验收。")
 SEE_DECISION = N_("见异议的处理决定。")
@@ -41,6 +54,8 @@ class HandOver:
     signed_by: str
     signed_on: date
     in_use_on: date
+    reason: str = ""
+    """Why a service is accepted; required if too few participants were satisfied."""
 
 
 def request_acceptance(
@@ -51,6 +66,7 @@ def request_acceptance(
     *,
     before_file_id: int | None = None,
     after_file_id: int | None = None,
+    feedback: Feedback | None = None,
 ) -> Acceptance:
     """Request acceptance as the contractor, create the checklist and notify the supervisors.
 
@@ -59,10 +75,14 @@ def request_acceptance(
     permit(by, "project.request_acceptance", project.place_id, project.path)
     contract = parties.require_contractor(by, project)
     unverified = sum(m.state != "verified" for m in queries.milestones(contract.id))
-    require(unverified == 0, refusals.ACCEPTANCE_EARLY, open=unverified)
+    require(unverified == 0 or project.purchase, refusals.ACCEPTANCE_EARLY, open=unverified)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     apply_transition(project, MACHINE, "request_acceptance", by=by, at=now)
     acceptance = _begin(project, by.id, text, (before_file_id, after_file_id), now)
+    if project.paperwork == "service":
+        acceptance.participants_asked, acceptance.participants_satisfied = validate_feedback(
+            contract, feedback
+        )
     _draw_up_list(project, acceptance, now)
     waiting.complete_task(project, "request_acceptance", now)
     _ask_to_cosign(project, now)
@@ -103,7 +123,9 @@ def _draw_up_list(project: Project, acceptance: Acceptance, now: datetime) -> No
     """Create the acceptance checklist from the project's kind and its contract's milestones."""
     contract = parties.contract_in_force(project)
     titles = [m.title for m in queries.milestones(contract.id)]
-    checking.add_items(acceptance, acceptance_rules.listed(project.kind, titles), now)
+    checking.add_items(
+        acceptance, acceptance_rules.listed(project.kind, titles, by_kind=project.by_kind), now
+    )
 
 
 def _ask_to_cosign(project: Project, now: datetime) -> None:
@@ -129,6 +151,7 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     parties.require_no_conflict_of_interest(by, project)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     parties.require_going_on(project)
+    _check_kind(project, acceptance, hand_over)
     require(hand_over.signed_on <= hand_over.in_use_on, acceptance_rules.SIGNED_WHEN)
     # The retention period starts on the first day of use, so that date is bounded.
     asked = queries.first_asked(project.id)
@@ -138,32 +161,63 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     acceptance.maintainer, acceptance.signed_by = hand_over.maintainer, hand_over.signed_by
     acceptance.signed_on, acceptance.in_use_on = hand_over.signed_on, hand_over.in_use_on
     project.in_use_on = hand_over.in_use_on
-    project.retention_until = rules.add_months(hand_over.in_use_on, pack_of(project).retention_months)
+    if project.paperwork != "service" and not project.purchase:  # no contractor gives a warranty for those
+        project.retention_until = rules.add_months(hand_over.in_use_on, pack_of(project).retention_months)
     apply_transition(project, MACHINE, "accept", by=by, at=now)
     waiting.complete_task(project, "accept", now)
-    _post(by, project, acceptance, now)
+    _post(by, project, acceptance, now, reason=hand_over.reason)
     return acceptance
 
 
+def _check_kind(project: Project, acceptance: Acceptance, hand_over: HandOver) -> None:
+    """Raise `Refused` for goods without a custodian, unexplained poor feedback or an unverified purchase."""
+    if project.paperwork == "goods":
+        require(hand_over.maintainer.strip() and hand_over.signed_by.strip(), kind_rules.CUSTODIAN_NEEDED)
+    if kind_rules.is_poorly_rated(
+        acceptance.participants_asked, acceptance.participants_satisfied, pack_of(project)
+    ):
+        require(hand_over.reason.strip(), kind_rules.POOR_FEEDBACK)
+    if project.purchase:
+        require(queries.milestone(project.id, 1).state == "verified", refusals.ACCEPTANCE_EARLY, open=1)
+
+
+def _describe_acceptance(project: Project, acceptance: Acceptance) -> Sentence:
+    """Return the text of the acceptance notice, worded for the project's kind."""
+    assert acceptance.in_use_on is not None
+    known = {"code": project.code, "title": project.title}
+    if project.paperwork == "works":
+        return build_message(
+            ACCEPTED, **known, in_use=on(acceptance.in_use_on), maintainer=acceptance.maintainer
+        )
+    lines = list_lines(parties.contract_in_force(project))
+    total = sum(line.quantity for line in lines)
+    if project.paperwork == "goods":
+        return build_message(GOODS_ACCEPTED, **known, total=total, custodian=acceptance.maintainer)
+    feedback = {"asked": acceptance.participants_asked, "satisfied": acceptance.participants_satisfied}
+    return build_message(SERVICE_ACCEPTED, **known, **feedback, count=len(lines), total=total)
+
+
 def _post(
-    by: Actor, project: Project, acceptance: Acceptance, now: datetime, corrects: Notice | None = None
+    by: Actor,
+    project: Project,
+    acceptance: Acceptance,
+    now: datetime,
+    corrects: Notice | None = None,
+    reason: str = "",
 ) -> None:
     """Post the public notice (E3) that the project passed acceptance, with its checklist and maintainer.
 
     `corrects` is the earlier notice that this one corrects, if any.
     """
     assert acceptance.in_use_on is not None
-    words = build_message(
-        ACCEPTED,
-        code=project.code,
-        title=project.title,
-        in_use=on(acceptance.in_use_on),
-        maintainer=acceptance.maintainer,
-    )
+    words, items = _describe_acceptance(project, acceptance), queries.check_items(acceptance.id)
+    reasons = find_skip_reasons(items)
     facts = {
+        **({"reason": mark_user_text(reason)} if reason else {}),
         "checks": [
             {"passed": True if item.state == "passed" else None, "text": item.text}
-            for item in queries.check_items(acceptance.id)
+            | ({"reason": mark_user_text(reasons[item.id])} if item.id in reasons else {})
+            for item in items
         ],
         "in_use_on": acceptance.in_use_on.isoformat(),
         "maintainer": acceptance.maintainer,
@@ -191,6 +245,8 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
         waiting.complete_task(project, what, now)
     photos = (last.before_file_id, last.after_file_id)
     again = _begin(project, last.requested_by, last.text, photos, now, outcome)
+    again.participants_asked = last.participants_asked
+    again.participants_satisfied = last.participants_satisfied
     if outcome == "substance":
         words = objections.upheld_answer(notice.id, project.id, outcome) or SEE_DECISION
         checking.fault_of_objection(by, project, again, words, now)

@@ -15,6 +15,8 @@ from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.acceptance import rules as acceptance_rules
 from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckTurn
 from micro_projects.execution.acceptance.rules import ITEM, Look
+from micro_projects.execution.kinds.rules import SKIP_REASON_NEEDED
+from micro_projects.execution.milestones.actions import mark_inspected
 from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
 from micro_projects.execution.project.actions import pack_of
 from micro_projects.execution.project.disclosing import disclose
@@ -62,11 +64,11 @@ def add_items(acceptance: Acceptance, looks: Sequence[Look], now: datetime) -> l
     return items
 
 
-def tick(by: Actor, project: Project, ticks: Mapping[int, str], now: datetime) -> None:
+def tick(by: Actor, project: Project, ticks: Mapping[int, str], now: datetime, reason: str = "") -> None:
     """Record a supervisor's results for checklist items.
 
     `ticks` maps item numbers to `passed` or `not_applicable`. The acceptance is co-signed once no item is left
-    unchecked or open.
+    unchecked or open. Rules by kind require the `reason` why items do not apply.
     """
     acceptance = _supervised(by, project)
     require(ticks, acceptance_rules.NOTHING_TICKED)
@@ -74,7 +76,9 @@ def tick(by: Actor, project: Project, ticks: Mapping[int, str], now: datetime) -
         require(kind in acceptance_rules.TICKS, refusals.NO_SUCH_PART)
         item = acceptance_queries.item(acceptance.id, number)
         require(acceptance_rules.may_say(item.text, kind), acceptance_rules.ALWAYS_APPLIES, number=number)
-        _turn(by, project, item, kind, "", None, now)
+        skipped = kind == "not_applicable"
+        require(reason.strip() or not (skipped and project.by_kind), SKIP_REASON_NEEDED)
+        _turn(by, project, item, kind, reason if skipped else "", None, now)
     _go_on(by, project, acceptance, [], now)
 
 
@@ -111,6 +115,12 @@ def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime
     waiting.complete_task(project, "accept", now)
     if number:
         item = acceptance_queries.item(acceptance.id, number)
+        rectifiers = {
+            one.turn.by_id for one in acceptance_queries.history(item.id) if one.turn.kind == "answered"
+        }
+        require(
+            by.id not in rectifiers, refusals.OWN_WORK
+        )  # an officer may have entered the provider's answer
     else:
         [item] = add_items(acceptance, [Look(acceptance_rules.BESIDES, fault.file_id is not None)], now)
     _fail(by, project, item, fault, now)
@@ -215,6 +225,8 @@ def _go_on(
         if failed:
             _disclose_faults(project, acceptance, failed, now)
         return
+    if project.purchase and (milestone := queries.milestone(project.id, 1)).state == "delivered":
+        mark_inspected(by, project, milestone, "", None, now)
     acceptance.cosigned_by, acceptance.cosigned_at = by.id, now
     db.session.flush()
     journal.write_audit_entry(by, "project.cosign", project.ref, now, number=acceptance.number)

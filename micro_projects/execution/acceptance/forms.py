@@ -27,13 +27,19 @@ from micro_projects.web.forms import (
 TICKS = {"passed": _l("合格"), "not_applicable": _l("不适用"), "failed": _l("不合格（下一步写明，并拍照）")}
 
 
-def ticks(items: Sequence[CheckItem]) -> Any:
+def ticks(items: Sequence[CheckItem], *, with_reason: bool = False) -> Any:
     """Build a form with an optional result field (pass, not applicable, fail) for each given checklist item."""
     fields: dict[str, Any] = {}
     for one in items:
         choices = [SelectChoice(key, word) for key, word in TICKS.items() if rules.may_say(one.text, key)]
         fields[f"item{one.number}"] = RadioField(
             f"{one.number}. {_(one.text)}", [Optional()], choices=choices
+        )
+    if with_reason and any(rules.may_say(one.text, "not_applicable") for one in items):
+        fields["reason"] = StringField(
+            _l("不适用的理由"),
+            [at_most(200), reject_personal_numbers],
+            description=_l("选了“不适用”才要填，会公开。"),
         )
     return type("Ticks", (Form,), fields)()
 

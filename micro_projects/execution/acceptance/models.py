@@ -104,6 +104,16 @@ class CheckTurn(Base):
             LogEntry.issued_at >= at,
         )
     )
+    reason_told: Mapped[str] = column_property(
+        telling.redact_column(
+            text,
+            "project",
+            telling.through(Acceptance.project_id, telling.through(CheckItem.acceptance_id, item_id)),
+            "notice.E3",
+            "said",
+        )
+    )
+    """Why the item does not apply, as published in the acceptance notice."""
 
 
 class Impression(Base):

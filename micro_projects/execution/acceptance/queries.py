@@ -142,6 +142,15 @@ def newest_faults(items: Sequence[int]) -> dict[int, str]:
     return {row[0]: row[1] for row in db.session.execute(query.order_by(CheckTurn.id))}
 
 
+def find_skip_reasons(items: Sequence[CheckItem]) -> dict[int, str]:
+    """Return the reasons given for the items that do not apply, by item id."""
+    skipped = [one.id for one in items if one.state == "not_applicable"]
+    query = select(CheckTurn.item_id, CheckTurn.reason_told).where(
+        CheckTurn.item_id.in_(skipped), CheckTurn.text != ""
+    )
+    return {row[0]: row[1] for row in db.session.execute(query)} if skipped else {}
+
+
 # Residents' feedback
 
 

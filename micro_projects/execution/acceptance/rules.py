@@ -25,7 +25,12 @@ EVERY = (
 """Items on every checklist, after the milestones."""
 AS_VOTED = N_("做成的和居民表决通过的内容一致")
 """The wording of the first common item in older checklists; listed here so that it is still translated."""
-ALWAYS = (EVERY[0].text, AS_VOTED)
+ATTENDED = Look(N_("场次、人数和照片属实"), pictured=False)
+FEEDBACK = Look(N_("问过参加的居民，反馈属实"), pictured=False)
+COUNTED = Look(N_("当面点过，数量、规格和登记的一致"))
+RECEIPTS = N_("票据和实际花费相符")
+"""The title of a small purchase's only milestone."""
+ALWAYS = (EVERY[0].text, AS_VOTED, ATTENDED.text, FEEDBACK.text, COUNTED.text, RECEIPTS)
 """Items that cannot be marked not applicable, so a co-signed checklist has at least one passed item."""
 CLEARED = Look(N_("现场已清理，没有遗留的材料和垃圾"))
 PAPERS = Look(N_("使用说明、保修卡等资料已移交"), pictured=False)
@@ -39,14 +44,20 @@ OF_KIND = {
     "works": (Look(N_("装得牢固，没有松动、毛边和积水")), CLEARED, PAPERS),
 }
 """Additional checklist items by project kind."""
+OWN_LISTS = {
+    "service": (Look(EVERY[0].text, pictured=False), ATTENDED, FEEDBACK),
+    "goods": (EVERY[0], COUNTED, Look(N_("每一件都试过，能用")), PAPERS),
+}
+"""The items that replace `EVERY` and `OF_KIND` under rules by kind."""
 OBJECTION = N_("异议成立的事项")
 BESIDES = N_("清单以外发现的事项")
 
 
-def listed(kind: str, milestones: Sequence[str]) -> list[Look]:
+def listed(kind: str, milestones: Sequence[str], *, by_kind: bool = False) -> list[Look]:
     """Return a project's full checklist: its milestone titles, the common items and those for its kind."""
     pictured = kind != "service"
-    return [*(Look(title, pictured) for title in milestones), *EVERY, *OF_KIND[kind]]
+    items = OWN_LISTS[kind] if by_kind and kind in OWN_LISTS else (*EVERY, *OF_KIND[kind])
+    return [*(Look(title, pictured and title != RECEIPTS) for title in milestones), *items]
 
 
 ITEM = Machine(

@@ -27,10 +27,13 @@ from micro_projects.execution.acceptance.forms import (
 )
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.blueprint import bp
+from micro_projects.execution.kinds.forms import AcceptGoods, AcceptService, RequestServiceAcceptance
 from micro_projects.execution.project import page_queries, parties, queries, refusals
 from micro_projects.execution.project.answering import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import Accept, RequestAcceptance
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.purchases.actions import accept_purchase
+from micro_projects.execution.purchases.queries import find_claim
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal.moving import is_worker
@@ -68,6 +71,7 @@ def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = N
         extra=extra,
         hearing=project.state in rules.HEARD,
         worker=by is not None and is_worker(by, project.path),
+        is_provider=parties.acts_for(by, project, whole.contractor),
         viewer=by.person_id if by else None,
         may=lambda name: may(by, name, project.place_id, project.path),
         states=rules.ITEM_STATES,
@@ -80,10 +84,16 @@ def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = N
 @allow("project.request_acceptance")
 def request_acceptance(code: str) -> Any:
     """Show and handle the contractor's form for requesting acceptance."""
-    project, form = queries.project(code), RequestAcceptance()
+    project = queries.project(code)
+    form: Any = RequestServiceAcceptance() if project.paperwork == "service" else RequestAcceptance()
 
     def do(at: Any) -> None:
-        """Store the before and after photos and request acceptance."""
+        """Request acceptance with the participants' feedback or the before and after photos."""
+        if project.paperwork == "service":
+            acceptance_actions.request_acceptance(
+                get_actor(), project, form.text.data, at, feedback=form.read_feedback()
+            )
+            return
         before = attach_project_file(project, form.before.prepared, form.before_alt.data or "", at)
         after = attach_project_file(project, form.after.prepared, form.after_alt.data or "", at)
         acceptance_actions.request_acceptance(
@@ -118,7 +128,7 @@ def cosign(code: str) -> Any:
     project = queries.project(code)
     newest = _newest(project)
     items = queries.check_items(newest.id)
-    form = ticks([one for one in items if one.state == "waiting"])
+    form = ticks([one for one in items if one.state == "waiting"], with_reason=project.by_kind)
     chosen = ticked(form)
     wrong = [number for number, kind in chosen.items() if kind == "failed"]
     good = {number: kind for number, kind in chosen.items() if kind != "failed"}
@@ -135,7 +145,7 @@ def cosign(code: str) -> Any:
         """
         if overruled and newest.cosigned_at is None:
             raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
-        checking.tick(get_actor(), project, good, at)
+        checking.tick(get_actor(), project, good, at, form.data.get("reason") or "")
 
     return handle_project_form(
         project,
@@ -146,6 +156,7 @@ def cosign(code: str) -> Any:
         states=("acceptance", "rectifying"),
         template="execution/acceptance/cosign.html",
         back=follow or (url_for("projects.cosign", code=code) if left else ""),
+        acceptance=newest,
         items=items,
         open_to_fault=rules.TICKS if newest.cosigned_at is None else (),
         words=rules.ITEM_STATES,
@@ -249,19 +260,31 @@ def mend_item(code: str, number: int) -> Any:
 def accept(code: str) -> Any:
     """Show and handle the officer's form for confirming acceptance and recording the handover."""
     project = queries.project(code)
-    today = now().astimezone(ZONE).date()
-    form = Accept(
-        maintainer=condition_queries.maintainer(project.proposal_id or 0), signed_on=today, in_use_on=today
+    today, is_service = now().astimezone(ZONE).date(), project.paperwork == "service"
+    form: Any = {"works": Accept, "goods": AcceptGoods, "service": AcceptService}[project.paperwork](
+        maintainer="" if is_service else condition_queries.maintainer(project.proposal_id or 0),
+        signed_on=today,
+        in_use_on=today,
     )
-    if (contract := queries.contract(project.id)) is not None:
-        between(form.signed_on, contract.at, now())
+    if not is_service and (contract := queries.contract(project.id)) is not None:
+        between(form.signed_on, project.born_at if project.purchase else contract.at, now())
+    claim = find_claim(project.id) if project.purchase else None
+    if claim:
+        record_version(claim.id)
 
     def do(at: Any) -> None:
-        """Confirm the acceptance with the submitted handover details."""
-        hand_over = HandOver(
-            form.maintainer.data, form.signed_by.data, form.signed_on.data, form.in_use_on.data
-        )
-        acceptance_actions.accept(get_actor(), project, hand_over, at)
+        """Confirm the acceptance, and with it the receipts that the page showed."""
+        if is_service:
+            hand_over = HandOver("", "", today, today, form.reason.data or "")
+        else:
+            hand_over = HandOver(
+                form.maintainer.data, form.signed_by.data, form.signed_on.data, form.in_use_on.data
+            )
+        if claim:
+            require_unchanged((find_claim(project.id) or claim).id)
+            accept_purchase(get_actor(), project, hand_over, at)
+        else:
+            acceptance_actions.accept(get_actor(), project, hand_over, at)
 
     return handle_project_form(
         project,
@@ -272,6 +295,7 @@ def accept(code: str) -> Any:
         states=("acceptance",),
         template="execution/acceptance/accept.html",
         acceptance=queries.acceptance(project.id),
+        claim=claim,
         faults=acceptance_queries.faults_said(project.id),
     )
 

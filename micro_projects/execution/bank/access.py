@@ -21,6 +21,6 @@ ACTS = {
     "bank.review": role("finance", "officer", "district"),
     "bank.read_lines": role("auditor"),
     "bank.undo_match": role("finance"),
-    "bank.confirm_receipt": role("contractor"),
+    "bank.confirm_receipt": role("contractor", "worker"),
     "bank.reconcile": THE_CLOCK,
 }

@@ -17,25 +17,41 @@ from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
+from micro_projects.execution.kinds.rules import explain_no_retention
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project import award_queries, parties, refusals, rules, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_contract_rules, pack_of
+from micro_projects.execution.project.disclosing import on
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import CONTRACT_READY, MAY_ASK_ADVANCE, url
 from micro_projects.execution.project.waiting import end_of
+from micro_projects.execution.purchases.rules import METHODS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.web.access import permit
-from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.i18n.messages import Sentence, build_message
 
 SIGNED = N_(
     "项目%(code)s“%(title)s”签订合同：%(firm)s承接，金额%(amount)s，%(ends)s前完工，分%(count)d个节点。"
     "合同里的账号、电话等个人信息不公开。"
 )
+SIGNED_BY_KIND = {
+    "service": N_(
+        "项目%(code)s“%(title)s”签订合同：%(firm)s提供服务，金额%(amount)s，%(starts)s至%(ends)s。%(retention)s"
+    ),
+    "goods": N_(
+        "项目%(code)s“%(title)s”签订合同：%(firm)s供货，金额%(amount)s，%(starts)s至%(ends)s交付。%(retention)s"
+    ),
+}
+PURCHASED = N_(
+    "项目%(code)s“%(title)s”：%(method)s，凭票报销，最多%(amount)s。金额在简易程序限额以内，报价、中选公示和质保金不适用。"
+)
+STAFF_NAME = N_("社区工作者（凭票报销）")
+"""Stands for the buyer, whose name is published with the receipts, where it can be redacted on its own."""
 
 
 def award_stands(project: Project, now: datetime) -> None:
@@ -60,7 +76,10 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
     permit(by, "project.contract", project.place_id, project.path)
     parties.require_no_conflict_of_interest(by, project)
     notice_actions.require_gate(project.ref, "E1", now)
-    award, pack = require_found(award_queries.award(project.id), refusals.NO_AWARD), pack_of(project)
+    award, pack = (
+        require_found(award_queries.award(project.id), refusals.NO_AWARD),
+        get_contract_rules(project),
+    )
     parties.require_going_on(project)
     require_may_sign(award, now)
     require_terms(project, award.amount, terms, parts)
@@ -82,19 +101,27 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
         ended_at=None,
         ended_reason=None,
     )
-    db.session.add(signed)
-    db.session.flush()
-    add_milestones(project, signed, parts, now)
-    apply_transition(project, MACHINE, "contract", by=by, at=now, contract=signed.id, fen=terms.amount.fen)
-    waiting.complete_task(project, "contract", now)
+    store_contract(by, project, signed, parts, "contract", now)
     waiting.open_task(project, "start", "worker", now, due=end_of(terms.starts_on))
-    waiting.open_task(project, "request_acceptance", "contractor", now, due=end_of(terms.ends_on))
-    _disclose(by, project, signed, parts, now)
+    due = waiting.get_report_deadline(project, terms.ends_on, "request_acceptance")
+    waiting.open_task(project, "request_acceptance", "contractor", now, due=due)
     if signed.advance:
         words = build_message(MAY_ASK_ADVANCE, title=project.title, amount=signed.advance)
         firm = award_queries.firm_person(signed.contractor_id)
         inbox.send_notification([firm], words, f"{url(project)}/payments/new", now)
     return signed
+
+
+def store_contract(
+    by: Actor, project: Project, signed: Contract, parts: Sequence[Part], step: str, now: datetime
+) -> None:
+    """Store a validated contract and its milestones, take the transition `step` and post it to the ledger."""
+    db.session.add(signed)
+    db.session.flush()
+    add_milestones(project, signed, parts, now)
+    apply_transition(project, MACHINE, step, by=by, at=now, contract=signed.id, fen=signed.amount.fen)
+    waiting.complete_task(project, step, now)
+    _disclose(by, project, signed, parts, now)
 
 
 def require_may_sign(award: Award, now: datetime) -> None:
@@ -119,7 +146,9 @@ def require_plan(project: Project, terms: Terms, parts: Sequence[Part]) -> None:
     pack = pack_of(project)
     weights = [part.weight for part in parts]
     require(rules.weights_whole(weights), refusals.WEIGHTS, sum=sum(weights))
-    in_time = rules.in_time(terms.starts_on, terms.ends_on, [part.due_on for part in parts])
+    in_time = rules.in_time(
+        terms.starts_on, terms.ends_on, [part.due_on for part in parts], one_day=project.paperwork != "works"
+    )
     require(in_time, refusals.WRONG_DATES)
     limit = pack.share(pack.advance, terms.amount)
     require(terms.advance <= limit, refusals.ADVANCE_OVER, amount=terms.advance, limit=limit)
@@ -155,24 +184,34 @@ def add_milestones(project: Project, signed: Contract, parts: Sequence[Part], no
             "deliver",
             "contractor",
             now,
-            due=end_of(part.due_on),
+            due=waiting.get_report_deadline(project, part.due_on, "deliver"),
             ref_id=milestone.id,
             title=part.title,
         )
 
 
+def _describe_contract(project: Project, signed: Contract, firm: Contractor, count: int) -> Sentence:
+    """Return the public summary of a contract with `count` milestones, worded for the project's kind."""
+    known = {"code": project.code, "title": project.title, "amount": signed.amount}
+    if project.purchase:
+        return build_message(PURCHASED, **known, method=build_message(METHODS[project.purchase]))
+    if project.paperwork == "works":
+        return build_message(SIGNED, **known, firm=firm.name, ends=end_of(signed.ends_on), count=count)
+    reason = explain_no_retention(project.paperwork, project.approved, pack_of(project))
+    return build_message(
+        SIGNED_BY_KIND[project.paperwork],
+        **known,
+        firm=firm.name,
+        starts=on(signed.starts_on),
+        ends=on(signed.ends_on),
+        retention=build_message(reason) if reason else "",
+    )
+
+
 def _disclose(by: Actor, project: Project, signed: Contract, parts: Sequence[Part], now: datetime) -> None:
     """Post the contract's amount to the ledger and publish its terms and milestones."""
     firm = db.session.get_one(Contractor, signed.contractor_id)
-    words = build_message(
-        SIGNED,
-        code=project.code,
-        title=project.title,
-        firm=firm.name,
-        amount=signed.amount,
-        ends=end_of(signed.ends_on),
-        count=len(parts),
-    )
+    words = _describe_contract(project, signed, firm, len(parts))
     funds.contract(
         by, project.subject, signed.amount, words, build_contract_facts(project, signed, firm, parts), now
     )
@@ -183,9 +222,13 @@ def build_contract_facts(
 ) -> dict[str, Any]:
     """Return a contract's terms and milestones as facts for the public log."""
     return {
+        **({"method": project.purchase} if project.purchase else {}),
         "advance": signed.advance.fen,
         "amount": signed.amount.fen,
-        "contractor": {"credit_code": firm.credit_code, "name": firm.name},
+        "contractor": {
+            "credit_code": firm.credit_code,
+            "name": STAFF_NAME if project.purchase else firm.name,
+        },
         "ends_on": signed.ends_on.isoformat(),
         "milestones": [
             {

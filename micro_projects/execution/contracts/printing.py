@@ -55,7 +55,7 @@ def text(
         documents.blanks("", 4) if wish == WITHHELD else documents.prose(wish),
         documents.table(_("节点和付款计划"), columns, rows),
         documents.heading(_("条款")),
-        documents.numbered(_clauses(project.kind, pack)),
+        documents.numbered(_clauses(project.kind, pack, warranty=project.paperwork != "service")),
         documents.signatures([_("甲方（盖章）"), _("乙方（盖章）"), _("签字"), _("日期")]),
     ]
     title = _("%(kind)s合同", kind=_(KINDS[project.kind]))
@@ -76,7 +76,7 @@ def _kept(pack: Pack) -> str:
     )
 
 
-def _clauses(kind: str, pack: Pack) -> list[str]:
+def _clauses(kind: str, pack: Pack, *, warranty: bool = True) -> list[str]:
     """Return the translated standard contract clauses for a project kind under the cycle's rules."""
     own = {
         "service": _("乙方安排有相应资格的人员到场；人员变动要提前告诉社区，服务次数和时长不得减少。"),
@@ -87,7 +87,7 @@ def _clauses(kind: str, pack: Pack) -> list[str]:
         _("乙方按居民决议的内容完成。要改变内容、金额或工期的，先按规定办理变更并公示，没有生效前不得改变。"),
         own,
         _("每个节点完成后，乙方提交表中的佐证，由居民监督员查验、社区工作者核实。核实后才付这个节点的款。"),
-        _kept(pack),
+        _kept(pack) if warranty else _("服务没有需要保修的实物，质保金不适用。"),
         _(
             "因乙方原因迟延完工的，每天按合同金额的%(day)s%%计违约金，最多%(most)s%%，从结算款中扣除。",
             day=f"{pack.penalty / 100:g}",
@@ -95,7 +95,9 @@ def _clauses(kind: str, pack: Pack) -> list[str]:
         )
         if pack.penalty
         else _("迟延完工不按天计违约金。"),
-        _("质保期内出现的缺陷，乙方应在接到通知后%(days)d个工作日内免费修好。", days=pack.defect_days),
+        _("质保期内出现的缺陷，乙方应在接到通知后%(days)d个工作日内免费修好。", days=pack.defect_days)
+        if warranty
+        else _("乙方记录每场服务的日期、人数和照片，并收集参加者的反馈。"),
         _("节点、付款、变更、验收和决算都会公开；个人信息遮盖。乙方不得向居民另外收费。"),
         _("有争议的先协商；协商不成的，向项目所在地人民法院起诉。"),
     ]

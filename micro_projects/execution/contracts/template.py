@@ -75,6 +75,15 @@ TEMPLATES: Mapping[str, Template] = {
         ),
     ),
 }
+SHORT_DAYS = 14
+"""A service or delivery that takes no longer than this is drafted with a single milestone."""
+
+
+def draft_short(kind: str, number: str, amount: Money, days: int, today: date) -> tuple[Terms, list[Part]]:
+    """Return default terms and one milestone for a short service or delivery that starts tomorrow."""
+    starts, ends = today + timedelta(days=1), today + timedelta(days=max(days, 1))
+    part = Part(N_("全部完成"), TEMPLATES[kind].steps[0].evidence, 100, amount, ends)
+    return Terms(number, amount, ZERO, today, starts, ends), [part]
 
 
 def drafted(

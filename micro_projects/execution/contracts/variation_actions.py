@@ -34,6 +34,7 @@ from micro_projects.execution.project.disclosing import disclose, is_of_the_last
 from micro_projects.execution.project.machine import LAPSES, VARIATION
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import NOT_POSSIBLE, NOT_VARIED, VARIED, url
+from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.settlement.queries import is_accepted
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -76,6 +77,7 @@ def propose_variation(
     nothing changes or a limit is exceeded.
     """
     permit(by, "project.propose_variation", project.place_id, project.path)
+    require(not project.purchase, NOT_FOR_PURCHASE)
     require(project.state in VARIABLE, refusals.NOT_RUNNING)
     if by.holds(frozenset({"worker", "officer"}), project.path):
         # Lateness is penalised, so only the contractor may shorten its own schedule.

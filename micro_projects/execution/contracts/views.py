@@ -16,7 +16,7 @@ from micro_projects.execution.contracts import template as contract_template
 from micro_projects.execution.contracts.form import ContractForm
 from micro_projects.execution.contracts.queries import Basis
 from micro_projects.execution.project import actions, parties, queries, refusals
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_contract_rules
 from micro_projects.execution.project.answering import handle_project_form
 from micro_projects.execution.project.forms import Confirm, Reason, Suspend
 from micro_projects.execution.project.models import Project
@@ -37,7 +37,7 @@ FARTHEST = timedelta(days=5 * 366)
 def contract(code: str) -> Any:
     """Show and handle the contract form, prefilled with defaults for the project's kind."""
     project = queries.project(code)
-    basis, pack = contract_queries.basis(project), pack_of(project)
+    basis, pack = contract_queries.basis(project), get_contract_rules(project)
     form = _form(project, basis)
     if basis is not None:
         between(form.signed_on, basis.award.at, now())
@@ -60,11 +60,16 @@ def _form(project: Project, basis: Basis | None) -> ContractForm:
     """Build the contract form, prefilled from the award and quotation if `basis` is given."""
     if basis is None:
         return ContractForm().with_room()
-    today, pack = now().astimezone(ZONE).date(), pack_of(project)
+    today, pack = now().astimezone(ZONE).date(), get_contract_rules(project)
     number = f"{project.code}-HT{len(queries.contracts(project.id)) + 1}"
     most, days = pack.share(pack.advance, basis.award.amount), basis.quotation.days or 0
     drafted = contract_template.drafted(project.kind, number, basis.award.amount, days, today, most)
-    return ContractForm.drafted(*drafted).with_room()
+    if project.paperwork != "works" and days <= contract_template.SHORT_DAYS:
+        drafted = contract_template.draft_short(project.kind, number, basis.award.amount, days, today)
+    form = ContractForm.drafted(*drafted).with_room()
+    if project.paperwork != "works":
+        form.starts_on.label.text, form.ends_on.label.text = _("开始日期"), _("结束日期")
+    return form
 
 
 @bp.post("/projects/<code>/contract/text")
@@ -84,7 +89,7 @@ def contract_text(code: str) -> Any:
         contract_queries.office(project),
         redact_version(basis.resolved).wish if basis.resolved else "",
     )
-    typed = (form.terms(), form.parts(), pack_of(project), now())
+    typed = (form.terms(), form.parts(), get_contract_rules(project), now())
     return documents.send_pdf(
         lambda: contract_printing.text(project, office, basis.firm, wish, *typed), f"{code}-draft"
     )
@@ -100,10 +105,10 @@ def start(code: str) -> Any:
         "project.start",
         form,
         lambda at: actions.start(get_actor(), project, at),
-        title=_("登记开工"),
+        title=_("登记开工") if project.paperwork == "works" else _("登记开始实施"),
         step="start",
-        lede=_("确认承接单位已进场。登记后会公开。"),
-        label=_("已开工"),
+        lede=_("确认承接单位已进场。登记后会公开。") if project.paperwork == "works" else "",
+        label=_("已开工") if project.paperwork == "works" else _("登记并公开"),
     )
 
 

@@ -70,7 +70,9 @@ def other_firms(project_id: int) -> Sequence[Contractor]:
     """
     own = select(Contract.contractor_id).where(Contract.project_id == project_id)
     others = select(Contract.contractor_id).where(Contract.project_id != project_id)
-    query = select(Contractor).where(Contractor.id.not_in(own), Contractor.id.in_(others))
+    query = select(Contractor).where(
+        Contractor.id.not_in(own), Contractor.id.in_(others), Contractor.kind != "staff"
+    )
     return db.session.scalars(query.order_by(Contractor.name)).all()
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from flask import render_template, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -44,6 +44,8 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 def settle(code: str) -> Any:
     """Show and handle the form with which finance closes a project's final account."""
     whole, form = page_queries.load_project_page(code), settlement_forms.Settle()
+    if whole.project.purchase:
+        return redirect(url_for("projects.settle_purchase", code=code), 303)
     account, draft = account_of(whole, now()), settlement_queries.draft(whole.project.id)
     return handle_project_form(
         whole.project,

@@ -26,28 +26,39 @@ def register_contractor(by: Actor, said: Said, now: datetime) -> Contractor:
     """
     office = require_found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
     permit(by, "project.register_contractor", office.place_id, office.path)
-    require(firm_rules.is_credit_code(said.credit_code), refusals.WRONG_CREDIT_CODE)
+    firm = award_queries.contractor_of(by.id)
+    unchanged = firm is not None and firm.credit_code == said.credit_code
+    require(firm is None or firm.kind != "staff", NOT_ALLOWED)
+    require(unchanged or firm_rules.is_credit_code(said.credit_code), refusals.WRONG_CREDIT_CODE)
     taken = db.session.scalar(select(Contractor.person_id).where(Contractor.credit_code == said.credit_code))
     require(taken in (None, by.id), refusals.CODE_TAKEN)
-    firm = award_queries.contractor_of(by.id)
     if firm is None:
         firm = Contractor(person_id=by.id, registered_at=now)
-        db.session.add(firm)
     elif firm.credit_code != said.credit_code:
         require(not firm_queries.has_quoted(firm.id), refusals.CODE_FIXED)
-    firm.name, firm.credit_code, firm.owner = said.name, said.credit_code, said.owner
-    firm.address, firm.phone = said.address, said.phone
-    firm.holders = firm_queries.sealed_holders(by.id, said.holders)
-    db.session.flush()
-    _mark(firm, said, now)
+    store_details(firm, said, now)
     journal.write_audit_entry(by, "project.register_contractor", None, now, contractor=firm.id)
     return firm
+
+
+def store_details(firm: Contractor, said: Said, now: datetime) -> None:
+    """Save a new or existing contractor's validated details and the hashes that detect related parties."""
+    if said.credit_code.startswith(firm_rules.SOCIAL_PREFIX):
+        firm.kind = "social"
+    firm.name, firm.credit_code, firm.owner = said.name, said.credit_code, said.owner
+    firm.address, firm.phone = said.address, said.phone
+    firm.holders = firm_queries.sealed_holders(firm.person_id, said.holders)
+    db.session.add(firm)
+    db.session.flush()
+    _mark(firm, said, now)
 
 
 def mark_missing(now: datetime) -> None:
     """Add the hashes used to detect related companies to contractors registered before those existed."""
     marked = select(FirmMark.contractor_id)
-    for firm in db.session.scalars(select(Contractor).where(Contractor.id.not_in(marked))):
+    for firm in db.session.scalars(
+        select(Contractor).where(Contractor.id.not_in(marked), Contractor.kind != "staff")
+    ):
         _mark(firm, Said(firm.name, firm.credit_code, firm.address, firm.phone, firm.owner), now)
 
 

@@ -12,6 +12,7 @@ from micro_projects.community.people.models import PersonKey
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor, SpeakerChange, Suspension
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.models import Project
@@ -138,7 +139,12 @@ def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[
         .correlate(Contractor)
         .scalar_subquery()
     )
-    query = select(Contractor, until).where(Contractor.id > after).order_by(Contractor.id).limit(limit)
+    query = (
+        select(Contractor, until)
+        .where(Contractor.id > after, Contractor.kind != "staff")
+        .order_by(Contractor.id)
+        .limit(limit)
+    )
     if words:
         query = query.where(
             Contractor.name.icontains(words, autoescape=True)
@@ -177,9 +183,12 @@ def compared_in(contractor_id: int) -> Sequence[tuple[Project, Procurement]]:
 
 
 def works_in(contractor_id: int) -> Sequence[Project]:
-    """Return the projects in which the contractor has a current award or a repair order."""
+    """Return the projects in which the contractor has a current award, a contract without one or a repair order."""
     won = select(Award.project_id).where(Award.contractor_id == contractor_id, Award.cancelled_at.is_(None))
     mends = select(Mending.project_id).where(Mending.contractor_id == contractor_id)
+    direct = select(Contract.project_id).where(
+        Contract.contractor_id == contractor_id, Contract.award_id.is_(None)
+    )
     return db.session.scalars(
-        select(Project).where(Project.id.in_(won.union(mends))).order_by(Project.id)
+        select(Project).where(Project.id.in_(won.union(mends, direct))).order_by(Project.id)
     ).all()

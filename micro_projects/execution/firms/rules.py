@@ -10,6 +10,11 @@ from micro_projects.kernel.refusal import N_
 
 _SIGNS = "0123456789ABCDEFGHJKLMNPQRTUWXY"
 """Characters of a unified social credit code (GB 32100-2015): digits and capitals except I, O, S, V, Z."""
+KINDS = {"company": N_("企业或个体户"), "social": N_("社会组织"), "staff": N_("社区工作者（凭票报销）")}
+SOCIAL_PREFIX = "5"
+"""Credit codes issued by the civil affairs authorities, which register social organisations, start with this."""
+STAFF_PREFIX, LOCAL_PREFIX = "STAFF-", "LOCAL-"
+"""Prefixes of our own codes, for payees that have no credit code."""
 
 
 def check_sign(first: str) -> str:

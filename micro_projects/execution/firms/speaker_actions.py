@@ -74,7 +74,7 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
 
     The current representative is notified. Nothing changes until finance confirms.
     """
-    require("officer" in by.roles, NOT_ALLOWED)
+    require("officer" in by.roles and firm.kind != "staff", NOT_ALLOWED)
     office = require_found(firm_queries.office_for(by, firm), WORKS_ELSEWHERE)
     permit(by, "project.propose_speaker", office.place_id, office.path)
     require(firm_queries.open_change(firm.id) is None, NAMED_ALREADY)

@@ -13,12 +13,14 @@ from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import award_queries
 from micro_projects.execution.project.forms import NameSpeaker
+from micro_projects.execution.providers.queries import find_inviting_area
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines, translate_refusal
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
+from micro_projects.web.secret_flash import read_secret
 from micro_projects.web.transactions import begin_write
 
 
@@ -43,6 +45,8 @@ def speaker(credit_code: str) -> Any:
             proposes="officer" in by.roles and not elsewhere and not aside,
             aside=translate_refusal(speaker_actions.NOT_APART, {}) if aside else (),
             elsewhere=elsewhere,
+            activation=read_secret(request.path, now()),
+            has_no_account=lambda: find_inviting_area(firm) is not None,
             confirms=change
             and not aside
             and by.id != change.proposed_by

@@ -74,6 +74,7 @@ def contractor(credit_code: str) -> Any:
         record=firm_records.records([firm.id])[firm.id],
         defects=firm_records.defects(firm.id),
         suspensions=firm_queries.suspensions(firm.id),
+        kinds=firm_rules.KINDS,
         grounds=firm_rules.GROUNDS,
         rows=page.rows,
         next_url=f"{here}?after={page.next_key}" if page.next_key else "",

@@ -12,6 +12,7 @@ from micro_projects.execution.invoices.rules import Details
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.refusals import REASON_NEEDED
+from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -54,6 +55,7 @@ def correct(
 ) -> None:
     """Add a correction to a manually entered invoice's date and tax; the original values are retained."""
     permit(by, "project.complete_invoice", project.place_id, project.path)
+    require(not project.purchase, NOT_FOR_PURCHASE)
     invoice = queries.of(request).invoice
     require(invoice is not None and not invoice.is_read, rules.NOT_TYPED)
     require(reason.strip(), REASON_NEEDED)
@@ -67,6 +69,7 @@ def correct(
 def complete(by: Actor, project: Project, request: PaymentRequest, details: Details, now: datetime) -> None:
     """Store the invoice date and tax that the contractor omitted, entered by staff checking the request."""
     permit(by, "project.complete_invoice", project.place_id, project.path)
+    require(not project.purchase, NOT_FOR_PURCHASE)
     require(not request.used_before and queries.of(request).invoice is None, rules.KNOWN)
     keep(request, queries.firm(request), details, now)
     journal.write_audit_entry(by, "project.complete_invoice", project.ref, now, number=request.number)

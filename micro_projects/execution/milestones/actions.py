@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.community.journal.actions import apply_transition
@@ -12,6 +13,8 @@ from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.kinds.actions import record_lines
+from micro_projects.execution.kinds.rules import Line
 from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
 from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.milestones.models import Evidence, Milestone, MilestoneCheck
@@ -24,7 +27,7 @@ from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import MILESTONE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import DELIVERED, INSPECTED, MAY_ASK, RETURNED, url
-from micro_projects.execution.project.waiting import end_of
+from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO
@@ -36,10 +39,15 @@ DONE = N_("项目%(code)s“%(title)s”节点“%(milestone)s”已核实，累
 NOT_PASSED = N_("项目%(code)s“%(title)s”节点“%(milestone)s”查验没有通过，理由：%(reason)s")
 
 
-def deliver(by: Actor, project: Project, milestone: Milestone, text: str, now: datetime) -> Evidence:
-    """Submit a milestone with its uploaded files as the contractor, notify the supervisors and return the evidence."""
+def deliver(
+    by: Actor, project: Project, milestone: Milestone, text: str, now: datetime, lines: Sequence[Line] = ()
+) -> Evidence:
+    """Submit a milestone with its uploaded files as the contractor, notify the supervisors and return the evidence.
+
+    `lines` are the sessions of a service or the delivered goods.
+    """
     permit(by, "project.deliver", project.place_id, project.path)
-    parties.require_contractor(by, project)
+    contract = parties.require_contractor(by, project)
     require(project.state == "executing", refusals.NOT_RUNNING)
     require(text.strip(), refusals.EVIDENCE_NEEDED)
     milestone.delivered_at, milestone.delivered_by = now, by.id
@@ -49,8 +57,12 @@ def deliver(by: Actor, project: Project, milestone: Milestone, text: str, now: d
     db.session.add(evidence)
     db.session.flush()
     milestone_evidence_actions.hand_in(evidence)
-    due = places.due_after(now, pack_of(project).inspect_days)
     waiting.complete_task(project, "deliver", now, milestone.id)
+    if project.paperwork != "works":
+        record_lines(project, contract, evidence, lines, now)
+    if project.purchase:  # inspected together with the acceptance checklist
+        return evidence
+    due = places.due_after(now, pack_of(project).inspect_days)
     waiting.open_task(
         project, "inspect", "supervisor", now, due=due, ref_id=milestone.id, title=milestone.title
     )
@@ -75,22 +87,31 @@ def inspect(
     If it is returned as `untrue` (false evidence), the contractor is also put up for suspension (E7).
     """
     permit(by, "project.inspect", project.place_id, project.path)
+    require(not project.purchase, NOT_FOR_PURCHASE)
     parties.require_supervisor(by, project)
     require(by.id != milestone.delivered_by, refusals.OWN_WORK)
     MILESTONE.target(milestone.state, "inspect")
     require(passed or text.strip(), refusals.REASON_NEEDED)
-    _check(by, milestone, "inspection", passed, text, file_id, now)
     waiting.complete_task(project, "inspect", now, milestone.id)
     if not passed:
+        _check(by, milestone, "inspection", False, text, file_id, now)
         _return(by, project, milestone, text, untrue, now)
         return
-    milestone.inspected_at, milestone.inspected_by = now, by.id
-    apply_transition(milestone, MILESTONE, "inspect", by=by, at=now, project=project.id)
+    mark_inspected(by, project, milestone, text, file_id, now)
     due = places.due_after(now, pack_of(project).verify_days)
     waiting.open_task(project, "verify", "worker", now, due=due, ref_id=milestone.id, title=milestone.title)
     workers = [h.person_id for h in people.holders(project.path, now, ("worker",))]
     words = build_message(INSPECTED, title=project.title, milestone=milestone.title, at=due)
     inbox.send_notification(workers, words, url(project), now)
+
+
+def mark_inspected(
+    by: Actor, project: Project, milestone: Milestone, text: str, file_id: int | None, now: datetime
+) -> None:
+    """Record that a milestone passed inspection. The caller checks permissions."""
+    _check(by, milestone, "inspection", True, text, file_id, now)
+    milestone.inspected_at, milestone.inspected_by = now, by.id
+    apply_transition(milestone, MILESTONE, "inspect", by=by, at=now, project=project.id)
 
 
 def verify(
@@ -109,15 +130,24 @@ def verify(
     suspension (E7).
     """
     permit(by, "project.verify", project.place_id, project.path)
+    require(not project.purchase, NOT_FOR_PURCHASE)
     require(by.id not in (milestone.delivered_by, milestone.inspected_by), refusals.OWN_WORK)
     parties.require_no_conflict_of_interest(by, project)
     require(passed or text.strip(), refusals.REASON_NEEDED)
     MILESTONE.target(milestone.state, "verify")
-    _check(by, milestone, "verification", passed, text, None, now)
     waiting.complete_task(project, "verify", now, milestone.id)
     if not passed:
+        _check(by, milestone, "verification", False, text, None, now)
         _return(by, project, milestone, text, untrue, now)
         return
+    mark_verified(by, project, milestone, text, now)
+    _tell_to_ask(project, milestone, now)
+
+
+def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, now: datetime) -> None:
+    """Record and publish that an inspected milestone is verified. The caller checks permissions."""
+    require(by.id not in (milestone.delivered_by, milestone.inspected_by), refusals.OWN_WORK)
+    _check(by, milestone, "verification", True, text, None, now)
     milestone.verified_at, milestone.verified_by = now, by.id
     apply_transition(milestone, MILESTONE, "verify", by=by, at=now, project=project.id)
     percent = queries.progress(milestone.contract_id)
@@ -131,7 +161,6 @@ def verify(
         **evidence_queries.fingerprints(milestone.id),
     }
     disclose(project, "milestone", words, now, facts)
-    _tell_to_ask(project, milestone, now)
 
 
 def _tell_to_ask(project: Project, milestone: Milestone, now: datetime) -> None:
@@ -173,7 +202,9 @@ def _return(
         "deliver",
         "contractor",
         now,
-        due=None if project.state == "suspended" else end_of(milestone.due_on),
+        due=None
+        if project.state == "suspended"
+        else waiting.get_report_deadline(project, milestone.due_on, "deliver"),
         ref_id=milestone.id,
         title=milestone.title,
     )

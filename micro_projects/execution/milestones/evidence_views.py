@@ -9,6 +9,7 @@ from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 
 from micro_projects.execution.blueprint import bp
+from micro_projects.execution.kinds.forms import DeliverLines
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
 from micro_projects.execution.milestones import queries as evidence_queries
@@ -28,14 +29,18 @@ from micro_projects.web.transactions import begin_create, begin_write
 @allow("project.deliver")
 def deliver(code: str, number: int) -> Any:
     """Show a milestone's draft evidence and handle its submission by the contractor."""
-    project, form = queries.project(code), Deliver()
+    project = queries.project(code)
+    require_theirs(project, "project.deliver")
+    form = Deliver() if project.paperwork == "works" else DeliverLines(project.paperwork)
     one = queries.milestone(project.id, number)
     attached = evidence_queries.gathered(one.id)
     return handle_project_form(
         project,
         "project.deliver",
         form,
-        lambda at: milestone_actions.deliver(get_actor(), project, one, form.text.data or "", at),
+        lambda at: milestone_actions.deliver(
+            get_actor(), project, one, form.text.data or "", at, form.read_lines() if "lines" in form else ()
+        ),
         title=_("提交节点“%(title)s”", title=one.title),
         states=("executing",),
         template="execution/milestones/deliver.html",

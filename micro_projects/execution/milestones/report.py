@@ -25,6 +25,7 @@ NOT_DONE = N_("这个月没有节点做完，全部工作已完成%(percent)d%%�
 SHOWN = N_("%(names)s已经提交，正在等人查验、核实。")
 SILENT = N_("承接单位这个月没有报送新进展。")
 STANDS = N_("工程从%(since)s起暂停，预计%(until)s恢复。")
+PAUSED = N_("项目从%(since)s起暂停，预计%(until)s恢复。")
 LATE = N_("%(what)s逾期了，该由%(holder)s办，期限是%(due)s。")
 MORE_LATE = N_("逾期的还有%(more)d件，见项目页。")
 PAID = N_("这个月付了%(now)s，到现在一共付了%(paid)s，合同总价%(contract)s。")
@@ -93,7 +94,8 @@ def _work(month: Month) -> Iterator[Sentence]:
         yield build_message(SHOWN, names=_names(shown))
     if month.pause:
         since = month.pause.at.astimezone(month.since.tzinfo).date()
-        yield build_message(STANDS, since=on(since), until=on(month.pause.until_on))
+        text = STANDS if month.project.paperwork == "works" else PAUSED
+        yield build_message(text, since=on(since), until=on(month.pause.until_on))
     elif not month.reported and month.percent < 100:
         yield build_message(SILENT)
 

@@ -11,6 +11,7 @@ from micro_projects.community.people import actions as accounts
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import mark_person_name
+from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.budget import actions as budget
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
@@ -35,6 +36,7 @@ from micro_projects.execution.project.notifications import (
     PAYMENT_RETURNED,
     url,
 )
+from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement.models import Mending
@@ -43,7 +45,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.kernel.state_machine import WRONG_STATE
-from micro_projects.web.access import permit
+from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.i18n.messages import build_message
 
 PAID = N_("项目%(code)s“%(title)s”拨付%(amount)s（第%(number)d号请款），其中质保金%(withheld)s暂扣。")
@@ -73,7 +75,8 @@ def request_payment(
     same company. Raises `Refused` if a condition is unmet or the invoice was used before.
     """
     permit(by, "project.request_payment", project.place_id, project.path)
-    firm = parties.firm_of(by)
+    require(not project.purchase, NOT_FOR_PURCHASE)
+    firm = parties.firm_of(by, project)
     contract = _asked_under(project, firm, under, mending)
     require(milestone is None or milestone.contract_id == contract.id, refusals.NO_SUCH_PART)
     require(amount > ZERO, NOTHING_TO_MOVE)
@@ -108,7 +111,7 @@ def request_payment(
     db.session.flush()
     if details is not None and not papers.used_before:
         invoices.keep(request, firm, details, now)
-    _pass_on(by, project, request, now)
+    forward_request(by, project, request, now)
     return request
 
 
@@ -126,7 +129,7 @@ def _asked_under(
     return contract
 
 
-def _pass_on(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
+def forward_request(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """Audit a new payment request, close the tasks that awaited it and open the verification task."""
     what = (request.number, request.amount.fen, request.kind)
     journal.write_audit_entry(
@@ -141,9 +144,11 @@ def _pass_on(by: Actor, project: Project, request: PaymentRequest, now: datetime
         settlement_actions.all_asked(project, contract, now)
     for before in payment_queries.reversed_before(request):
         waiting.complete_task(project, "request_again", now, before)
+    if project.purchase and project.state in rules.REPORTED:  # verified when the officer accepts
+        return
     due = places.due_after(now, pack_of(project).verify_days)
-    title = str(request.number)
-    waiting.open_task(project, "verify_payment", "worker", now, due=due, ref_id=request.id, title=title)
+    title, holder = str(request.number), "officer" if project.purchase else "worker"
+    waiting.open_task(project, "verify_payment", holder, now, due=due, ref_id=request.id, title=title)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
 
@@ -158,12 +163,18 @@ def _due(project: Project, milestone: Milestone | None, now: datetime) -> dateti
     return due if due > now else places.due_after(now, 2 * pack.verify_days)
 
 
+def get_verifying_roles(project: Project) -> frozenset[str]:
+    """Return the staff roles that verify payments. A worker's own reimbursement also goes to the officer."""
+    return frozenset({"worker", "officer"} if project.purchase else {"worker"})
+
+
 def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """Mark a payment request as verified by a project supervisor or community worker and pass it to finance."""
     permit(by, "project.verify_payment", project.place_id, project.path)
-    if by.holds(frozenset({"worker"}), project.path):
+    if by.holds(get_verifying_roles(project), project.path):
         parties.require_no_conflict_of_interest(by, project)
     else:
+        require("supervisor" in by.roles, NOT_ALLOWED)
         parties.require_supervisor(by, project)
     require(by.id != request.requested_by, refusals.OWN_WORK)
     require_apart_from_payee(by, project, request, now)
@@ -174,7 +185,8 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
     waiting.complete_task(project, "verify_payment", now, request.id)
     due = max(request.due_at, places.due_after(now, pack_of(project).verify_days))
     title = str(request.number)
-    waiting.open_task(project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title)
+    if not project.purchase or claims.is_over(project):  # otherwise part of the task to settle
+        waiting.open_task(project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
 
@@ -203,6 +215,8 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
     accounts.require_own_hand(by, now)
     conditions = payment_conditions.to_release(project, request, by, now)
     payment_conditions.refuse(refusals.PAYMENT_BLOCKED, conditions)
+    if project.purchase and project.state == "settling":
+        notice_actions.require_gate(project.ref, "E3", now)
     budget.keep_shown(by, project, request, now)
     request.released_by, request.released_at = by.id, now
     apply_transition(request, PAYMENT, "release", by=by, at=now, project=project.id, fen=request.amount.fen)
@@ -251,7 +265,8 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     permit(by, "project.return_payment", project.place_id, project.path)
     if not by.holds(frozenset({"finance"}), project.path):
         require(request.state != "verified", refusals.WITH_FINANCE)
-        if not by.holds(frozenset({"worker"}), project.path):
+        if not by.holds(get_verifying_roles(project), project.path):
+            require("supervisor" in by.roles, NOT_ALLOWED)
             parties.require_supervisor(by, project)
     require(reason.strip(), refusals.REASON_NEEDED)
     request.returned_reason = reason
@@ -263,4 +278,7 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     contract = db.session.get_one(Contract, request.contract_id)
     if payment_conditions.is_alone(project, contract) and request.kind not in KEPT:
         settlement_actions.let_ask(project, contract, claims.claim(project, contract, now), now)
+    elif project.purchase:
+        due = places.due_after(now, pack_of(project).answer_days)
+        waiting.open_task(project, "claim_receipts", "contractor", now, due=due)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)

@@ -21,6 +21,7 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.rules import Condition
 from micro_projects.execution.project import parties, queries, rules
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.purchases.rules import check_notice_cleared, check_verified
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import Mending
@@ -73,7 +74,9 @@ def to_release(
     """
     hands = (request.requested_by, request.verified_by)
     conditions = [payment_rules.checked(request.state)]
-    if request.milestone_id is not None:
+    if project.purchase:
+        conditions = [check_verified(request.state), check_notice_cleared(project.state)]
+    elif request.milestone_id is not None:
         milestone = db.session.get_one(Milestone, request.milestone_id)
         conditions.append(payment_rules.work_verified(milestone.title, milestone.state))
     if request.kind == "retention":

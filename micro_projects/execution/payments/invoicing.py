@@ -14,6 +14,8 @@ from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
 from micro_projects.execution.project import refusals
+from micro_projects.execution.project.queries import by_id
+from micro_projects.execution.purchases.queries import find_claim_by_number
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 
 SEVERAL = Refusal(
@@ -65,7 +67,17 @@ def invoice_of(firm: Contractor, contract: Contract, kind: str, issuer: str, typ
     for kept in payment_queries.numbered_like(firm.credit_code, tail):
         if _is_same(_bare(kept), number) and (used := payment_queries.invoice_use(firm.credit_code, kept)):
             raise Refused(refusals.INVOICE_USED, invoice=number, **used._asdict())
+    if claim := find_claim_by_number(firm.name, number):
+        project = by_id(claim.project_id)
+        raise Refused(
+            refusals.INVOICE_USED, invoice=number, code=project.code, title=project.title, number=claim.number
+        )
     return Invoice(number, False)
+
+
+def normalize_number(typed: str) -> str:
+    """Return an invoice or receipt number in the form in which it is stored and compared."""
+    return _bare(payment_rules.invoice_number(typed))
 
 
 def _require_one(typed: str) -> None:

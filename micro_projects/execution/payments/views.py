@@ -40,7 +40,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
-from micro_projects.web.access import allow, may
+from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.formatting import ZONE
@@ -131,14 +131,16 @@ def _buttons(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor
     step = {"requested": "verify", "verified": "release"}.get(request.state)
     if by is None or step is None or not can("return"):
         return {}
-    office = by.holds(frozenset({"worker", "finance"}), project.path)
+    verifiers = payment_actions.get_verifying_roles(project)
+    office = by.holds(verifiers | {"finance"}, project.path)
     if not office and by.id not in parties.supervisors(project):
         return {}
     returns = (step == "verify" or can("release")) and (office or not whole.stands_aside)
-    if not can(step):
+    if not can(step) or (step == "verify" and not by.holds(verifiers | {"supervisor"}, project.path)):
         return {"returns": returns}
     try:
         require(not whole.stands_aside, refusals.HAS_INTEREST)
+        require(step != "verify" or by.id != request.requested_by, refusals.OWN_WORK)
         payment_actions.require_apart_from_payee(by, project, request, now())
     except Refused as refused:
         return {"returns": returns, "aside": format_refusal_lines(refused)}
@@ -172,7 +174,9 @@ def _conditions(
 def request_payment(code: str) -> Any:
     """Show and handle the contractor's payment request form."""
     project = queries.project(code)
-    firm = award_queries.contractor_of(get_actor().id)
+    if project.purchase:
+        return redirect(url_for("projects.claim_receipts", code=code), 303)
+    firm = parties.find_paper_provider(get_actor(), project) or award_queries.contractor_of(get_actor().id)
     signed = [one for one in queries.contracts(project.id) if firm and one.contractor_id == firm.id]
     mendings = retention_queries.of_firm(project.id, firm.id) if firm else []
     payable = [*_under_each(project, signed), *_for_mending(project, mendings)]
@@ -309,6 +313,10 @@ def release_payment(code: str, number: int) -> Any:
 def return_payment(code: str, number: int) -> Any:
     """Show and handle the form for returning a payment request to the contractor."""
     project, form = queries.project(code), Reason()
+    require(
+        get_actor().roles & {*payment_actions.get_verifying_roles(project), "supervisor", "finance"},
+        NOT_ALLOWED,
+    )
     one = queries.payment(project.id, number)
     return handle_project_form(
         project,

@@ -51,6 +51,7 @@ def procure(
     permit(by, "project.procure", project.place_id, project.path)
     apply_transition(project, MACHINE, "procure", by=by, at=now)
     waiting.complete_task(project, "procure", now)
+    waiting.complete_task(project, "purchase", now)
     return _invite(by, project, text, opens_at, 1, now, papers or {})
 
 
@@ -220,11 +221,19 @@ def require_can_quote(
     """
     permit(by, "project.quote", project.place_id, project.path)
     firm = firm_of(by)
+    return firm, validate_quotation(project, firm, amount, days, now)
+
+
+def validate_quotation(
+    project: Project, firm: Contractor, amount: Money, days: int, now: datetime
+) -> Procurement:
+    """Return the open invitation, or raise `Refused` if this bidder cannot make this quotation."""
+    require(firm.kind != "staff", refusals.NO_CONTRACTOR)
     require(amount > ZERO, NOTHING_TO_MOVE)
     require(days > 0, refusals.NO_DAYS)
-    require(by.id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
+    require(firm.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
     require_not_suspended(firm, now)
-    return firm, _running(project, now)
+    return _running(project, now)
 
 
 def quote(
@@ -242,6 +251,21 @@ def quote(
     (empty if none), so that resubmitting a stale page cannot restore an old quotation.
     """
     firm, invitation = require_can_quote(by, project, amount, days, now)
+    return seal_quotation(by, project, invitation, firm, amount, days, text, now, instead)
+
+
+def seal_quotation(
+    by: Actor,
+    project: Project,
+    invitation: Procurement,
+    firm: Contractor,
+    amount: Money,
+    days: int,
+    text: str,
+    now: datetime,
+    instead: str | None = None,
+) -> Quotation:
+    """Encrypt and store a validated quotation. The caller checks permissions."""
     quotation = award_queries.own_quotation(invitation.id, firm.id)
     require(instead in (None, quotation.receipt if quotation else ""), refusals.QUOTED_MEANWHILE)
     said = Quoted(project.code, invitation.number, firm.credit_code, amount.fen, days, text, sealing.salt())

@@ -11,10 +11,12 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.funds import project_actions as funds
+from micro_projects.execution.kinds import rules as kind_rules
 from micro_projects.execution.project import waiting
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.purchases.rules import RECORD_DAYS
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -25,12 +27,18 @@ from micro_projects.web.i18n.messages import build_message
 
 FUNDED = N_("项目%(code)s“%(title)s”立项，预留资金%(amount)s。")
 STARTED = N_("项目%(code)s“%(title)s”已开工。")
+BEGUN = N_("项目%(code)s“%(title)s”已开始实施。")
 
 
 def pack_of(project: Project) -> Pack:
     """Return the rules of the project's cycle."""
     assert project.cycle_id is not None
     return cycles.by_id(project.cycle_id).pack
+
+
+def get_contract_rules(project: Project) -> Pack:
+    """Return the cycle's rules as they apply to a contract for this kind of project."""
+    return kind_rules.adapt_rules(project.paperwork, project.approved, pack_of(project))
 
 
 def bear(
@@ -52,6 +60,7 @@ def bear(
         approved=cost,
         cap=cycles.by_id(proposal.cycle_id).pack.cap(proposal.kind),
         simplified=proposal.simplified,
+        by_kind=cycles.by_id(proposal.cycle_id).pack.by_kind,
         born_at=now,
         in_use_on=None,
         retention_until=None,
@@ -62,8 +71,11 @@ def bear(
     db.session.flush()
     journal.write_audit_entry(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
     apply_transition(project, MACHINE, "fund", by=by, at=now)
-    days = pack_of(project).procure_days
-    waiting.open_task(project, "procure", "officer", now, due=places.due_after(now, days))
+    pack = pack_of(project)
+    if kind_rules.may_purchase(project.paperwork, cost, pack):
+        waiting.open_task(project, "purchase", "worker", now, due=places.due_after(now, RECORD_DAYS))
+    else:
+        waiting.open_task(project, "procure", "officer", now, due=places.due_after(now, pack.procure_days))
     words = build_message(FUNDED, code=project.code, title=project.title, amount=cost)
     funds.commit(by, subject, cost, words, now, urgent=urgent)
     project_hooks.project_funded.emit(project, by, now)
@@ -75,4 +87,5 @@ def start(by: Actor, project: Project, now: datetime) -> None:
     permit(by, "project.start", project.place_id, project.path)
     apply_transition(project, MACHINE, "start", by=by, at=now)
     waiting.complete_task(project, "start", now)
-    disclose(project, "start", build_message(STARTED, code=project.code, title=project.title), now)
+    text = STARTED if project.paperwork == "works" else BEGUN
+    disclose(project, "start", build_message(text, code=project.code, title=project.title), now)

@@ -15,6 +15,9 @@ from micro_projects.execution.payments.models import Reversal
 from micro_projects.execution.project import parties
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.providers.actions import enter_paper
+from micro_projects.execution.providers.forms import PaperScan
+from micro_projects.execution.providers.rules import PAPERS
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.kernel.state_machine import WRONG_STATE
@@ -26,7 +29,15 @@ from micro_projects.web.forms import Form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
-_OF_ITS_FIRM = {"deliver", "request_acceptance", "mend_item", "reply_account", "say_its_side"}
+_OF_ITS_FIRM = {
+    "deliver",
+    "request_acceptance",
+    "mend_item",
+    "reply_account",
+    "say_its_side",
+    "claim_receipts",
+    "enter_account",
+}
 _OF_ITS_SUPERVISORS = {"inspect", "cosign"}
 
 
@@ -39,6 +50,8 @@ def require_theirs(project: Project, name: str) -> None:
     act = name.removeprefix("project.")
     if act in _OF_ITS_FIRM:
         parties.require_contractor(get_actor(), project)
+    elif act == "request_payment" and "contractor" not in get_actor().roles:
+        parties.firm_of(get_actor(), project)
     elif act in _OF_ITS_SUPERVISORS:
         parties.require_supervisor(get_actor(), project)
 
@@ -60,11 +73,26 @@ def handle_project_form(
 
     `name` is the required permission. Raises `Refused` at once unless the project can take transition `step` and is
     in one of `states`, where given. The redirect goes to `back`, by default the project page.
+
+    Staff who fill in a provider's form must attach its signed document, and the entry is published as theirs.
     """
     code = project.code
     require_theirs(project, name)
     require(not step or MACHINE.can(project.state, step), WRONG_STATE)
     require(not states or project.state in states, WRONG_STATE)
+    kind = name.removeprefix("project.")
+    provider = parties.find_paper_provider(get_actor(), project) if kind in PAPERS else None
+    if provider is not None:
+        scan = PaperScan()
+        scan.validate_on_submit()  # first, so that the upload survives an error in the main form
+        context |= {"paper_provider": provider, "paper_scan": scan, "files": True}
+
+    def save(at: datetime) -> Any:
+        """Run the command, after recording the paper document if there must be one."""
+        if provider is not None:
+            file_id = attach_project_file(project, scan.paper.prepared, PAPERS[kind], at, public=False)
+            enter_paper(get_actor(), project, provider, kind, file_id, at)
+        return do(at)
 
     def page(refused: Refused | None) -> str:
         """Render the project form, with any error."""
@@ -78,7 +106,7 @@ def handle_project_form(
             **context,
         )
 
-    return handle_form(form, do, page, back or url_for("projects.project", code=code), within=publish)
+    return handle_form(form, save, page, back or url_for("projects.project", code=code), within=publish)
 
 
 def as_shown(

@@ -65,7 +65,7 @@ def proposers(project: Project) -> set[int]:
 @built_once
 def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
     """Build the query for the people with an interest in a project: authors, contractors and those tied to the
-    winner. With `households`, the authors' household members are included.
+    winner. With `households`, the households of authors and of staff who made a purchase are included.
     """
     firms = (
         select(Contractor.person_id)
@@ -94,7 +94,15 @@ def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
             BidderTie.person_id.is_not(None),
         )
     )
-    return union(authors, firms, signed, mends, tied, *([select_households(authors)] if households else []))
+    buyers = signed.where(Contractor.kind == "staff")
+    return union(
+        authors,
+        firms,
+        signed,
+        mends,
+        tied,
+        *([select_households(authors), select_households(buyers)] if households else []),
+    )
 
 
 def has_interest(person_id: int) -> ColumnElement[bool]:

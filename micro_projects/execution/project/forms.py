@@ -54,7 +54,9 @@ class RegisterContractor(Form):
 
     name = StringField(_l("单位名称"), [required(), at_most(80)])
     credit_code = StringField(
-        _l("统一社会信用代码"), [required(), at_most(40)], description=_l("营业执照上的18位代码。")
+        _l("统一社会信用代码"),
+        [required(), at_most(40)],
+        description=_l("营业执照或社会组织登记证书上的18位代码。"),
     )
     owner = StringField(
         _l("法定代表人"),

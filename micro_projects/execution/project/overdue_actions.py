@@ -105,7 +105,8 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     )
     waiting.ask_for_another(project, wait.what, wait.holder, now, wait.ref_id)
     what = format_message(rules.WAITS[wait.what], {"title": wait.title}, "zh")
-    if wait.holder == "contractor" and wait.what != "reclaim":  # Repayment needs no role.
+    # Neither a repayment nor a staff purchase needs the contractor role.
+    if wait.holder == "contractor" and wait.what != "reclaim" and not project.purchase:
         _ask_for_a_term(project, _holders(project, wait, now), now)
     if wait.holder == "supervisor":
         project_hooks.supervisor_overdue.emit(project.id, wait.what, by, now)

@@ -12,9 +12,13 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement.models import Termination
+from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web import context
+from micro_projects.web.access import NOT_ALLOWED
+
+CLERKS = frozenset({"worker", "officer"})
 
 
 def supervisors(project: Project) -> set[int]:
@@ -38,14 +42,42 @@ def require_no_conflict_of_interest(by: Actor, project: Project) -> None:
         require(not project_hooks.find_tied_people(project.id, [by.id], context.now()), refusals.HAS_INTEREST)
 
 
-def firm_of(by: Actor) -> Contractor:
-    """Return the contractor that `by` represents. Raises `Refused` if they have not registered one."""
+def is_clerk(by: Actor, project: Project, firm: Contractor) -> bool:
+    """Return whether `by` is staff who may enter this provider's paper documents."""
+    return firm.on_paper and firm.person_id != by.person_id and by.holds(CLERKS, project.path)
+
+
+def acts_for(by: Actor | None, project: Project, firm: Contractor | None) -> bool:
+    """Return whether `by` represents the provider or may enter its paper documents."""
+    return (
+        by is not None
+        and firm is not None
+        and (firm.person_id == by.person_id or is_clerk(by, project, firm))
+    )
+
+
+def find_paper_provider(by: Actor, project: Project) -> Contractor | None:
+    """Return the project's latest contractor if `by` may enter its paper documents, otherwise None."""
+    contract = queries.newest_contract(project.id) if by.holds(CLERKS, project.path) else None
+    firm = db.session.get(Contractor, contract.contractor_id) if contract else None
+    return firm if firm and is_clerk(by, project, firm) else None
+
+
+def firm_of(by: Actor, project: Project | None = None) -> Contractor:
+    """Return the contractor that `by` represents. Raises `Refused` if they have not registered one.
+
+    In a `project`, staff stand for a provider that works on paper, or for themselves in a small purchase.
+    """
+    if project is not None and (firm := find_paper_provider(by, project)):
+        return firm
+    if project is not None and "contractor" not in by.roles_in(project.path):
+        return require_found(award_queries.contractor_of(by.id) if project.purchase else None, NOT_ALLOWED)
     return require_found(award_queries.contractor_of(by.id), refusals.NO_CONTRACTOR)
 
 
 def require_contractor(by: Actor, project: Project) -> Contract:
     """Return the project's current contract; raise `Refused` unless `by` represents its contractor."""
-    firm = firm_of(by)
+    firm = firm_of(by, project)
     contract = queries.contract(project.id)
     require(contract is not None and contract.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT)
     assert contract is not None

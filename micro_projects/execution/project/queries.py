@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from sqlalchemy import Select, exists, func, select
+from sqlalchemy import ColumnElement, Select, exists, func, select
 from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
@@ -273,9 +273,22 @@ def open_payments(project_id: int) -> int:
     return db.session.scalar(query) or 0
 
 
+def select_milestone_value() -> ColumnElement[Money]:
+    """Return a milestone's value in SQL: its planned payment or, in a small purchase, the latest claim."""
+    claimed = (
+        select(PaymentRequest.amount)
+        .join(Project, Project.id == PaymentRequest.project_id)
+        .where(PaymentRequest.project_id == Milestone.project_id, Project.purchase != "")
+        .order_by(PaymentRequest.number.desc())
+        .limit(1)
+        .correlate(Milestone)
+    )
+    return func.coalesce(claimed.scalar_subquery(), Milestone.amount)
+
+
 def verified_worth(contract_id: int) -> Money:
     """Return the value of a contract's verified milestones, including effective variations."""
-    base = select(func.sum(Milestone.amount)).where(
+    base = select(func.sum(select_milestone_value())).where(
         Milestone.contract_id == contract_id, Milestone.state == "verified"
     )
     varied = (

@@ -79,9 +79,9 @@ def add_months(day: date, months: int) -> date:
     raise AssertionError("a month has 28 days at least")
 
 
-def in_time(starts: date, ends: date, dues: Sequence[date]) -> bool:
-    """Return whether a contract starts before it ends and all milestone dates lie within it."""
-    return starts < ends and all(starts <= due <= ends for due in dues)
+def in_time(starts: date, ends: date, dues: Sequence[date], *, one_day: bool = False) -> bool:
+    """Return whether a contract starts before it ends, or may last `one_day`, and all milestone dates lie within it."""
+    return (starts <= ends if one_day else starts < ends) and all(starts <= due <= ends for due in dues)
 
 
 HOLDERS = {
@@ -97,6 +97,8 @@ HOLDERS = {
 }
 WAITS = {
     "procure": N_("邀请报价"),
+    "purchase": N_("登记完成情况并报销"),
+    "claim_receipts": N_("更正票据，重新报销"),
     "open": N_("开启报价"),
     "award": N_("确定中选单位"),
     "contract": N_("签订合同"),

@@ -48,7 +48,7 @@ WORK = ("deliver", "request_acceptance")
 PAYING = ("verify_payment", "release_payment")
 OF_PAYMENTS = (*PAYING, "confirm_reversal")
 """Tasks also closed to administrators and to anyone with a conflict with a replaced or repairing payee."""
-OF_OFFICES = ("contract", "verify", "vary_officer", "replace_finance", "accept", *OF_PAYMENTS)
+OF_OFFICES = ("purchase", "contract", "verify", "vary_officer", "replace_finance", "accept", *OF_PAYMENTS)
 APART = (*OF_OFFICES, "inspect", "cosign", "reinspect", "answer_account", "decide_account")
 """Tasks closed to anyone with a conflict of interest (`parties.require_no_conflict_of_interest`)."""
 
@@ -56,6 +56,18 @@ APART = (*OF_OFFICES, "inspect", "cosign", "reinspect", "answer_account", "decid
 def end_of(day: date) -> datetime:
     """Return the local midnight at the end of `day`."""
     return midnight(day, ZONE, 1)
+
+
+def get_report_deadline(project: Project, day: date, what: str) -> datetime:
+    """Return the deadline of the task `deliver` or `request_acceptance` for work that is due on `day`.
+
+    A service runs until its last day, so it can only be reported and checked afterwards.
+    """
+    if project.paperwork != "service" or project.cycle_id is None:
+        return end_of(day)
+    pack = cycles.by_id(project.cycle_id).pack
+    checking = 0 if what == "deliver" else pack.inspect_days + pack.verify_days
+    return places.due_after(midnight(day, ZONE), pack.answer_days + checking)
 
 
 def open_task(
@@ -232,7 +244,8 @@ def postpone(project: Project, days: int, now: datetime, milestone_id: int | Non
         for milestone in moved:
             milestone.planned_on = milestone.planned_on or milestone.due_on
             milestone.due_on += later
-    dues = {m.id: end_of(m.due_on) for m in moved} | {0: end_of(contract.ends_on)}
+    dues = {m.id: get_report_deadline(project, m.due_on, "deliver") for m in moved}
+    dues[0] = get_report_deadline(project, contract.ends_on, "request_acceptance")
     open_ = select(Wait).where(Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.in_(WORK))
     for wait in db.session.scalars(open_):
         if wait.ref_id in dues and project.state != "suspended":

@@ -52,6 +52,8 @@ SETTLED_OWING_EVEN = N_(
     "项目%(code)s“%(title)s”决算：已拨付%(paid)s，质保金%(retention)s另存，核实了还没有请款的%(owed)s留给承接单位，"
     "没有结余。"
 )
+SETTLED_NO_RETENTION = N_("项目%(code)s“%(title)s”决算：已拨付%(paid)s，结余%(remainder)s退回。")
+TO_REIMBURSE = N_("项目%(code)s“%(title)s”验收公示期满，由财务报销并决算。")
 REMAINDER = N_("项目%(code)s“%(title)s”决算结余%(remainder)s退回。")
 PENALTY = N_("项目%(code)s“%(title)s”逾期%(days)d天完工，按合同扣违约金%(amount)s，转入年度资金。")
 
@@ -61,10 +63,24 @@ def begin_settling(by: Actor, project: Project, now: datetime) -> None:
     permit(by, "project.begin_settling", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E3", now)
     apply_transition(project, MACHINE, "begin_settling", by=by, at=now)
-    if draft := settlement_queries.draft(project.id):
+    if project.purchase:
+        _await_reimbursement(project, now)
+    elif draft := settlement_queries.draft(project.id):
         _take_up(project, draft, now)
     else:
         _draft(project, now)
+
+
+def _await_reimbursement(project: Project, now: datetime) -> None:
+    """Pass a small purchase straight to finance, since no contractor reviews its account."""
+    pack = pack_of(project)
+    if settlement_queries.draft(project.id) is None:
+        _add_draft(project, parties.contract_in_force(project), now)
+    waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, pack.settle_days))
+    message = build_message(TO_REIMBURSE, code=project.code, title=project.title)
+    disclose(
+        project, "moved", message, now, {"became": project.state, "project": project.code, "was": "accepted"}
+    )
 
 
 def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
@@ -95,10 +111,9 @@ def draft_missing(now: datetime) -> None:
         _draft(project, now)
 
 
-def _draft(project: Project, now: datetime) -> None:
-    """Create and publish the draft final account, with tasks for the contractor to reply and finance to settle."""
-    contract, days = parties.contract_in_force(project), pack_of(project).settle_days
-    due = places.due_after(now, rules.reply_days(days))
+def _add_draft(project: Project, contract: Contract, now: datetime) -> datetime:
+    """Store the draft final account and return the deadline for replies and remaining claims."""
+    due = places.due_after(now, rules.reply_days(pack_of(project).settle_days))
     draft = SettlementDraft(
         project_id=project.id,
         contract_id=contract.id,
@@ -108,6 +123,13 @@ def _draft(project: Project, now: datetime) -> None:
     )
     db.session.add(draft)
     db.session.flush()
+    return due
+
+
+def _draft(project: Project, now: datetime) -> None:
+    """Create and publish the draft final account, with tasks for the contractor to reply and finance to settle."""
+    contract, days = parties.contract_in_force(project), pack_of(project).settle_days
+    due = _add_draft(project, contract, now)
     waiting.open_task(project, "reply_account", "contractor", now, due=due)
     waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, days))
     firm = award_queries.firm_person(contract.contractor_id)
@@ -161,7 +183,8 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
     apply_transition(project, MACHINE, "settle", by=by, at=now)
     waiting.meet_all(project, now)
     if draft.state in rules.SILENT:
-        apply_transition(draft, rules.DRAFT, "stand", by=by, at=now, project=project.id)
+        step = "reimburse" if project.purchase else "stand"
+        apply_transition(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
     return _close(by, project, contract, late, draft.state, text, now)
 
 
@@ -188,6 +211,8 @@ def conditions(project: Project, penalty: Money, draft: SettlementDraft, now: da
         Condition(open_ == 0, N_("没有还没办完的请款。"), refusals.PAYMENTS_OPEN, {"open": open_}),
         Condition(due <= ZERO, STAYS if left_open else PAID, refusals.WORK_UNPAID, {"amount": due}),
     ]
+    if project.purchase:
+        return made
     if draft.state in rules.SILENT:
         over = now >= draft.due_at
         words = N_("承接单位逾期没有回复，决算草案照旧。")
@@ -227,7 +252,10 @@ def _close(
     db.session.add(made)
     db.session.flush()
     let_ask_all(project, open_, now)
-    _post(by, project, made, _in_words(known, made), {"days_late": late.delay.days, "reply": reply}, now)
+    message = _in_words(known, made)
+    if project.paperwork != "works" and not (made.retention or made.owed):
+        message = build_message(SETTLED_NO_RETENTION, **known, paid=made.paid, remainder=made.remainder)
+    _post(by, project, made, message, {"days_late": late.delay.days, "reply": reply}, now)
     return made
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import Executable, Select, exists, func, select
@@ -14,12 +14,13 @@ from micro_projects.execution.acceptance.models import Acceptance, CheckItem, Ch
 from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.kinds.models import DeliveryLine
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.project.queries import VOID_PAYMENTS, by_id, pause
+from micro_projects.execution.project.queries import VOID_PAYMENTS, by_id, pause, select_milestone_value
 from micro_projects.execution.settlement import rules
 from micro_projects.execution.settlement.models import (
     PenaltyWaiver,
@@ -83,6 +84,8 @@ def _waiver(
 
 def delay(contract: Contract, now: datetime) -> Delay:
     """Return a contract's delay: from its current end date until completion, the start of a pause or `now`."""
+    if last_session := _find_last_session(contract):
+        return Delay(contract.planned_on or contract.ends_on, contract.ends_on, last_session, finished=True)
     shown = rules.shown_at(_showings(contract.project_id))
     stopped = pause(contract.project_id) if by_id(contract.project_id).state == "suspended" else None
     return Delay(
@@ -91,6 +94,15 @@ def delay(contract: Contract, now: datetime) -> Delay:
         until=(shown or (stopped.at if stopped else now)).astimezone(ZONE).date(),
         finished=shown is not None,
     )
+
+
+def _find_last_session(contract: Contract) -> date | None:
+    """Return the day a fully reported service ended; the time taken to check it is not the provider's delay."""
+    if by_id(contract.project_id).paperwork != "service":
+        return None
+    unreported = exists().where(Milestone.contract_id == contract.id, Milestone.state == "planned")
+    last = select(func.max(DeliveryLine.delivered_on)).where(DeliveryLine.project_id == contract.project_id)
+    return db.session.scalar(last.where(~unreported))
 
 
 def _showings(project_id: int) -> list[Showing]:
@@ -277,7 +289,7 @@ def _sums(contract_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for a contract's payment plan: one row of (advance, milestone total, effective variations,
     requested, released).
     """
-    planned = select(func.sum(Milestone.amount)).where(Milestone.contract_id == contract_id)
+    planned = select(func.sum(select_milestone_value())).where(Milestone.contract_id == contract_id)
     varied = select(func.sum(Variation.amount)).where(
         Variation.contract_id == contract_id, Variation.state == "effective"
     )

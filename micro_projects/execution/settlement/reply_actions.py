@@ -25,6 +25,7 @@ from micro_projects.execution.project.notifications import (
     ACCOUNT_NOBODY,
     PENALTY_WAIVED,
 )
+from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.settlement import claims, rules
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import PenaltyWaiver, SettlementDraft, SettlementPoint
@@ -188,6 +189,7 @@ def _lower(by: Actor, project: Project, stands: Money, reason: str, now: datetim
 def _of_contractor(by: Actor, project: Project, step: str, now: datetime) -> SettlementDraft:
     """Return the draft account; raise `Refused` unless `by` is the contractor and can still take `step` in time."""
     permit(by, "project.reply_account", project.place_id, project.path)
+    require(not project.purchase, NOT_FOR_PURCHASE)
     parties.require_contractor(by, project)
     draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, step)

@@ -41,7 +41,7 @@ def account(code: str) -> Any:
         draft=draft,
         points=points,
         may=lambda name: may(by, name, project.place_id, project.path),
-        firm=by is not None and whole.contractor is not None and whole.contractor.person_id == by.person_id,
+        firm=parties.acts_for(by, project, whole.contractor),
         stands_aside=lambda: draft and not actions.free_of(project, draft, [get_actor().id]),
         too_late=project.state == "settling"
         and draft

@@ -5,7 +5,7 @@ from __future__ import annotations
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.oversight.machine import FINDING_STATES
-from micro_projects.supervision.oversight.rules import CHECKS, FOUND, SEVERITIES, TIER_NAMES
+from micro_projects.supervision.oversight.rules import ALL_CHECKS, FOUND, SEVERITIES, TIER_NAMES
 
 KINDS = (
     DisclosureKind(
@@ -95,7 +95,7 @@ KINDS = (
 )
 
 CODES = {
-    "check": CHECKS,
+    "check": ALL_CHECKS,
     "found": FOUND,
     "severity": SEVERITIES,
     "state": FINDING_STATES,

@@ -48,6 +48,9 @@ class PrepareLot(Form):
         format=["%Y-%m-%dT%H:%M", "%Y-%m-%d %H:%M"],
         description=_l("填号码产生之后的时间；到时由两个人各录一遍。"),
     )
+    planned_on = DateField(
+        _l("预计活动或到货日期"), [Optional()], description=_l("会公开，监督员好到场；以后可以改。")
+    )
 
 
 class Visit(Form):
@@ -68,7 +71,7 @@ class Visit(Form):
 
     def found(self) -> dict[str, str]:
         """Return the checklist answers, by item."""
-        return {item: self[item].data for item in rules.CHECKS if self[item].data}
+        return {item: self[item].data for item in rules.ALL_CHECKS if self[item].data}
 
     def photos(self) -> list[tuple[Any, str]]:
         """Return (prepared file, description) for each uploaded photo."""
@@ -76,7 +79,7 @@ class Visit(Form):
         return [(photo.prepared, alt.data) for photo, alt in pairs if photo.prepared]
 
 
-for _item, _text in rules.CHECKS.items():
+for _item, _text in rules.ALL_CHECKS.items():
     setattr(
         Visit,
         _item,

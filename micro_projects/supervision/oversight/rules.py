@@ -67,6 +67,27 @@ CHECKS = {
     "board": N_("公示栏贴着这个项目的公示"),
 }
 """The site visit checklist. Each item is answered yes, no or not seen."""
+CHECKS_BY_KIND = {
+    "works": CHECKS,
+    "service": {
+        "as_resolved": CHECKS["as_resolved"],
+        "on_schedule": N_("按说好的时间、地点开展"),
+        "attendance": N_("到场人数和签到一致"),
+        "cared_for": N_("老人、孩子有人照应"),
+        "free": N_("没有向居民收钱或推销"),
+        "board": CHECKS["board"],
+    },
+    "goods": {
+        "as_resolved": CHECKS["as_resolved"],
+        "counted": N_("当面点过，数量、规格和登记的一致"),
+        "working": N_("每一件都试过，能用"),
+        "stored": N_("放得稳妥，不挡路"),
+        "custodian": N_("有人保管，居民用得上"),
+        "board": CHECKS["board"],
+    },
+}
+"""The checklist for each value of `Project.paperwork`."""
+ALL_CHECKS = {item: text for checks in CHECKS_BY_KIND.values() for item, text in checks.items()}
 FOUND = {"yes": N_("符合"), "no": N_("不符合"), "unseen": N_("没看到")}
 HOLDERS = {
     "raised": N_("社区工作者、承接单位或街道专员"),

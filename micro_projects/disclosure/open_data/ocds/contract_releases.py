@@ -45,9 +45,13 @@ def _contract(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
             ]
         },
     }
-    award = {"id": parts.award_id(life, signed.award), "status": "active"}
+    award: Json = {"id": parts.award_id(life, signed.award), "status": "active"}
     party = parts.firm_party(signed.firm, "tenderer", "supplier", "payee")
     made: Json = {"tag": ["contract"], "contracts": [contract], "parties": [parts.office_party(where), party]}
+    if "method" in facts:  # a small purchase has no earlier tender or award release
+        party["roles"].remove("tenderer")
+        award |= {"value": amount(facts["amount"]), "suppliers": [parts.firm(signed.firm)]}
+        made["tender"] = {"id": parts.tender_id(life), "status": "complete", "procurementMethod": "direct"}
     return made | ({"awards": [award]} if signed.award else {})
 
 

@@ -68,16 +68,25 @@ def office_party(where: Where) -> Json:
     }
 
 
+def _get_scheme(code: str) -> str:
+    """Return a payee's identifier scheme. Our own codes, for payees without a credit code, contain a hyphen."""
+    return "CN-PAYEE" if "-" in code else FIRMS
+
+
 def firm(told: dict[str, str]) -> Json:
     """Return an OCDS organisation reference to a contractor, given its credit code and name."""
     code = told["credit_code"]
-    return {"id": f"{FIRMS}-{code}", "name": told.get("name") or code}
+    return {"id": f"{_get_scheme(code)}-{code}", "name": told.get("name") or code}
 
 
 def firm_party(told: dict[str, str], *roles: str) -> Json:
     """Return the OCDS party object for a contractor with these roles."""
     reference = firm(told)
-    identifier = {"scheme": FIRMS, "id": told["credit_code"], "legalName": reference["name"]}
+    identifier = {
+        "scheme": _get_scheme(told["credit_code"]),
+        "id": told["credit_code"],
+        "legalName": reference["name"],
+    }
     return {**reference, "identifier": identifier, "roles": list(roles)}
 
 

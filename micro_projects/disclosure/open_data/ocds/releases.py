@@ -209,7 +209,7 @@ def _award(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
 def _released(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     """Return the OCDS release that activates an award when its notice is released, or None for other notices."""
     made = life.award
-    stands = made is not None and told.facts.get("notice") == made.seen.facts["notice"]
+    stands = made is not None and told.facts.get("notice") == made.seen.facts.get("notice", "")
     if made is None or not stands:
         return None
     return {"tag": ["awardUpdate"], "awards": [{"id": parts.award_id(life, made.number), "status": "active"}]}

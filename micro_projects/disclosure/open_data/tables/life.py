@@ -204,6 +204,8 @@ def _contracted(life: ProjectHistory, told: Disclosure) -> None:
         return
     facts = told.facts
     plan = [Milestone(n, dict(part)) for n, part in enumerate(facts["milestones"], 1)]
+    if "method" in facts:  # a small purchase has no award notice
+        life.awards.append(Award(len(life.awards) + 1, told, facts["amount"], dict(facts["contractor"])))
     award = life.award.number if life.award else 0
     firm = dict(facts["contractor"])
     life.contracts.append(Contract(life.signed, told, award, firm, facts["amount"], plan))

@@ -22,7 +22,8 @@ from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT
 from micro_projects.execution.funds.pledges.models import Pledge
 from micro_projects.execution.procurement.tie_queries import require_untied
-from micro_projects.execution.project import award_queries
+from micro_projects.execution.project import award_queries, parties
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
@@ -51,6 +52,18 @@ def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> Pa
             at_once=True,
         )
     return account
+
+
+def enter_project_account(
+    by: Actor, project: Project, holder: str, details: Details, now: datetime
+) -> PayeeAccount:
+    """Record the account of a staff member to be reimbursed or of a provider on paper, pending verification."""
+    permit(by, "project.enter_account", project.place_id, project.path)
+    parties.require_contractor(by, project)
+    firm = parties.firm_of(by, project)
+    require(rules.same_name(holder, firm.name), refusals.NOT_THE_FIRM, typed=holder, name=firm.name)
+    live = queries.live_accounts(contractor=firm.id)
+    return _enter(by, firm.name, details, live, now, contractor_id=firm.id, pledge_id=None)[0]
 
 
 def enter_refund_account(
@@ -171,6 +184,9 @@ def _tell(
     """Notify the contractor, or the person who entered a refund account, of the verification result."""
     if isinstance(whose, SubjectRow):
         inbox.send_notification([account.person_id], sentence, f"/projects/{whose.code}/sources", now)
+    elif whose.firm.on_paper or whose.firm.kind == "staff":
+        page = f"/contractors/{whose.firm.credit_code}"
+        inbox.send_notification({account.person_id, whose.firm.person_id}, sentence, page, now)
     else:
         inbox.send_notification([whose.firm.person_id], sentence, "/contractor/account", now)
 

@@ -12,6 +12,7 @@ from micro_projects.community.people.queries import names
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
+from micro_projects.execution.purchases.actions import announce_date, can_purchase
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight import forms, queries, rules
 from micro_projects.supervision.oversight.blueprint import bp
@@ -147,6 +148,8 @@ def lot(code: str) -> Any:
 
     def prepare(at: datetime) -> str:
         """Prepare the draw from the form and return its code."""
+        if form.planned_on.data:
+            announce_date(get_actor(), about, form.planned_on.data, at)
         due = forms.local(form.number_due_at.data, ZONE)
         return seat_actions.prepare_lot(get_actor(), about, form.number_source.data, due, at).code
 
@@ -156,6 +159,7 @@ def lot(code: str) -> Any:
             "supervision/oversight/supervisors/lot.html",
             project=about,
             call=queries.supervision(about.id),
+            asks_date=can_purchase(about),
             form=form,
             count=queries.consents(about.id),
             extra=format_refusal_lines(refused),

@@ -50,7 +50,11 @@ def record(
     require_serving(by, project)
     born = project.born_at.astimezone(ZONE).date()
     require(born <= visited_on <= now.astimezone(ZONE).date(), rules.FUTURE_VISIT)
-    seen = {item: word for item, word in found.items() if item in rules.CHECKS and word in rules.FOUND}
+    seen = {
+        item: word
+        for item, word in found.items()
+        if item in rules.CHECKS_BY_KIND[project.paperwork] and word in rules.FOUND
+    }
     require(text.strip() or any(word != "unseen" for word in seen.values()), rules.NOTHING_SEEN)
     number = queries.next_visit(project.id)
     visit = Inspection(

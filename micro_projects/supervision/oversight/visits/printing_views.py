@@ -34,7 +34,9 @@ def _visit(code: str) -> Document:
         (_("说明"), "blank"),
     ]
     boxes = ["□"] * len(rules.FOUND)
-    rows = [[n, _(text), *boxes, ""] for n, text in enumerate(rules.CHECKS.values(), 1)]
+    rows = [
+        [n, _(text), *boxes, ""] for n, text in enumerate(rules.CHECKS_BY_KIND[project.paperwork].values(), 1)
+    ]
     pieces = [
         documents.lead(
             _("到现场看下面六样，没看到的就勾“没看到”。回来请登记到网上，或交给社区工作者代为登记。")

@@ -1,0 +1,79 @@
+"""Demo steps for a small activity that staff run themselves, from approval to settlement."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+from micro_projects.demo import executing, proposing
+from micro_projects.demo.pictures import picture
+from micro_projects.demo.stage import Stage
+from micro_projects.execution.project import queries as projects
+from micro_projects.kernel.money import Money
+from micro_projects.supervision.oversight import queries as oversight
+from micro_projects.web.formatting import ZONE
+
+EXPENSES = (("街坊茶点铺", "茶叶、点心和水果", 62), ("青禾文体用品店", "桌布和音响租用", 35))
+"""Seller, purpose and percentage of the approved amount."""
+
+
+def settle(stage: Stage, code: str) -> None:
+    """Take an approved small service to settlement: supervisors, the activity, acceptance and reimbursement."""
+    work, path = executing.known(stage, code), f"/projects/{code}"
+    day = _draw_supervisors(stage, code)
+    _record_activity(stage, work, day)
+    supervisor = stage.by(executing.supervisors(stage, code)[0])
+    checklist = supervisor.get(f"{path}/acceptance/cosign")
+    supervisor.send(checklist, "/cosign", **dict.fromkeys(checklist.form("/cosign").choices, "passed"))
+    stage.by("resident12").submit(f"{path}/acceptance", "/impressions", text="认识了好几位老邻居，下次还来。")
+    page = stage.by("officer").submit(f"{path}/acceptance/accept", "/accept")
+    stage.step("X8", "监督员会签，街道核对票据并验收", page)
+    proposing.see_through(stage, f"{code}-E3")
+    page = stage.by("finance").submit(f"{path}/purchase/settle", "/settle")
+    stage.step("X9", "财务报销并决算，结余退回", page)
+
+
+def _draw_supervisors(stage: Stage, code: str) -> date:
+    """Draw the supervisors from four volunteers, then advance to the announced day and return it."""
+    for login in executing.VOLUNTEERS[:4]:
+        stage.by(login).submit(f"/projects/{code}/supervise", "/supervise", declared="y")
+    with stage.app.app_context():
+        closes = oversight.supervision(projects.project(code).id).consent_until
+    stage.go(closes + timedelta(hours=10))
+    due = (stage.clock.at + timedelta(days=1)).astimezone(ZONE)
+    day = due.date() + timedelta(days=1)
+    lot = stage.by("worker1").submit(
+        f"/projects/{code}/supervise/lot",
+        "/lot",
+        number_source=f"福利彩票 3D {due:%Y%m%d} 期开奖号码",
+        number_due_at=f"{due:%Y-%m-%dT%H:%M}",
+        planned_on=day.isoformat(),
+    )
+    stage.go(due + timedelta(hours=1))
+    for login in ("worker1", "affairs"):
+        stage.by(login).submit(lot.path, "/number", number="407")
+    stage.step("X2", "公开抽签产生监督员，预告活动日期", lot)
+    stage.to_hour(16, days=1)
+    return day
+
+
+def _record_activity(stage: Stage, work: executing.Work, day: date) -> None:
+    """Enter the session, a photo, the feedback and the receipts in one form."""
+    fields = {"lines-0-quantity": "58", "asked": "45", "satisfied": "43", "declared": "y"}
+    files = {"photo1": ("activity.jpg", picture(work.code, 9), "image/jpeg")}
+    for row, (seller, title, percent) in enumerate(EXPENSES):
+        fields |= {
+            f"receipts-{row}-seller": seller,
+            f"receipts-{row}-title": title,
+            f"receipts-{row}-amount": Money(work.approved.fen * percent // 100).plain(),
+            f"receipts-{row}-issued_on": day.isoformat(),
+            f"receipts-{row}-number": f"{day:%m%d}{work.code[-3:]}{row}",
+        }
+        files[f"receipts-{row}-scan"] = ("receipt.jpg", picture(work.code, row), "image/jpeg")
+    page = stage.by("worker1").submit(
+        f"/projects/{work.code}/purchase",
+        "/purchase",
+        files,
+        text="在党群服务中心办了一场，志愿者接送行动不便的老人。",
+        **fields,
+    )
+    stage.step("X5", "社区自办，登记场次、反馈和票据", page)

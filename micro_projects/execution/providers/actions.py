@@ -1,0 +1,140 @@
+"""Commands to invite a provider and to enter its paper documents."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+
+from sqlalchemy import select
+
+from micro_projects.community.files.models import File
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters import actions as inbox
+from micro_projects.community.people import actions as accounts
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.activation import actions as activation
+from micro_projects.disclosure.facts.own_parts import mark_person_name
+from micro_projects.execution.firms import actions as firms
+from micro_projects.execution.firms import queries as firm_queries
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.firms.rules import LOCAL_PREFIX, Said, is_credit_code
+from micro_projects.execution.firms.speaker_actions import WORKS_ELSEWHERE
+from micro_projects.execution.procurement import actions as procurement
+from micro_projects.execution.procurement.tie_queries import require_untied
+from micro_projects.execution.project import refusals
+from micro_projects.execution.project.disclosing import disclose
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.project.notifications import url
+from micro_projects.execution.providers import queries, rules
+from micro_projects.execution.providers.models import PaperDocument
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.web.access import NOT_ALLOWED, permit
+from micro_projects.web.formatting import ZONE
+from micro_projects.web.i18n.messages import build_message
+
+ENTERED = N_("项目%(code)s“%(title)s”：%(firm)s的%(paper)s由工作人员照纸质材料代录。")
+ON_PAPER = {
+    True: N_("从现在起，工作人员可以代录%(firm)s的纸质材料，每次都会通知您。"),
+    False: N_("工作人员不再代录%(firm)s的材料，请自己在网上办理。"),
+}
+
+
+def invite_provider(
+    by: Actor, details: Said, contact: str, now: datetime, *, social: bool = False, on_paper: bool = False
+) -> Contractor:
+    """Register a provider in the officer's area, represented by a new person named `contact`.
+
+    A `social` organisation that is only on file with the sub-district has no credit code and gets a local one.
+    """
+    offices = sorted((one for one in by.holdings if one.role == "officer"), key=lambda one: one.path)
+    office = require_found(next(iter(offices), None), NOT_ALLOWED)
+    permit(by, "project.invite_provider", office.place_id, office.path)
+    if social and not details.credit_code:
+        digest = people.vault().index("provider", f"{office.path}{details.name}").hex()
+        details = replace(details, credit_code=LOCAL_PREFIX + digest[:12].upper())
+    else:
+        require(is_credit_code(details.credit_code), refusals.WRONG_CREDIT_CODE)
+    require(
+        not db.session.scalar(select(Contractor.id).filter_by(credit_code=details.credit_code)),
+        rules.REGISTERED,
+    )
+    person = accounts.add_person(by, contact, now)
+    accounts.add_role_holding(
+        by, office.place_id, person.id, "contractor", now.astimezone(ZONE).date(), None, now
+    )
+    firm = Contractor(
+        person_id=person.id, registered_at=now, on_paper=on_paper, kind="social" if social else "company"
+    )
+    firms.store_details(firm, details, now)
+    require_untied(by.id, firm.id, now)
+    journal.write_audit_entry(
+        by, "project.invite_provider", None, now, contractor=firm.id, place=office.place_id
+    )
+    return firm
+
+
+def issue_activation_code(by: Actor, firm: Contractor, now: datetime) -> str:
+    """Return a new code with which an invited provider opens its account; earlier codes stop working."""
+    area = require_found(queries.find_inviting_area(firm), rules.NOT_INVITED)
+    permit(by, "project.invite_provider", area.id, area.path)
+    codes = activation.draw([firm.person_id])
+    activation.put_in_force(by, area.id, codes, now)
+    return codes[firm.person_id]
+
+
+def set_on_paper(by: Actor, firm: Contractor, allowed: bool, now: datetime) -> None:
+    """Allow or stop the entry of a provider's paper documents by staff, and notify it."""
+    office = require_found(firm_queries.office_for(by, firm), WORKS_ELSEWHERE)
+    permit(by, "project.set_on_paper", office.place_id, office.path)
+    require_untied(by.id, firm.id, now)
+    firm.on_paper = allowed
+    journal.write_audit_entry(
+        by, "project.set_on_paper", None, now, contractor=firm.id, place=office.place_id, allowed=allowed
+    )
+    message = build_message(ON_PAPER[allowed], firm=firm.name)
+    inbox.send_notification([firm.person_id], message, f"/contractors/{firm.credit_code}", now, at_once=True)
+
+
+def enter_paper(
+    by: Actor, project: Project, firm: Contractor, kind: str, file_id: int | None, now: datetime
+) -> None:
+    """Store the scan behind an action taken for a provider, publish who entered it and notify the provider."""
+    permit(by, "project.enter_paper", project.place_id, project.path)
+    require(firm.on_paper, NOT_ALLOWED)
+    scan = db.session.get_one(File, require_found(file_id, rules.SCAN_NEEDED))
+    db.session.add(
+        PaperDocument(
+            project_id=project.id, contractor_id=firm.id, kind=kind, file_id=scan.id, by_id=by.id, at=now
+        )
+    )
+    journal.write_audit_entry(by, "project.enter_paper", project.ref, now, contractor=firm.id, kind=kind)
+    message = build_message(
+        ENTERED,
+        code=project.code,
+        title=project.title,
+        firm=firm.name,
+        paper=build_message(rules.PAPERS[kind]),
+    )
+    inbox.send_notification([firm.person_id], message, f"{url(project)}/delivery", now)
+    facts = {"clerk": mark_person_name(people.names([by.id])[by.id]), "document": scan.sha256.hex()}
+    disclose(project, "paper_entered", message, now, facts)
+
+
+def enter_quotation(
+    by: Actor,
+    project: Project,
+    firm: Contractor,
+    amount: Money,
+    days: int,
+    text: str,
+    file_id: int | None,
+    now: datetime,
+) -> None:
+    """Enter a paper quotation. Staff see its price, so this is refused where several bidders must compete."""
+    enter_paper(by, project, firm, "quote", file_id, now)
+    invitation = procurement.validate_quotation(project, firm, amount, days, now)
+    require(invitation.method == "single", rules.MUST_BE_SEALED)
+    procurement.seal_quotation(by, project, invitation, firm, amount, days, text, now)

@@ -1,0 +1,57 @@
+"""Forms for inviting a provider and entering its paper documents."""
+
+from __future__ import annotations
+
+from flask_babel import lazy_gettext as _l
+from wtforms import (
+    BooleanField,
+    RadioField,
+    StringField,
+)
+from wtforms.fields import SelectChoice
+
+from micro_projects.community.files.forms import UploadField
+from micro_projects.execution.project.forms import Quote, RegisterContractor
+from micro_projects.web.forms import (
+    Form,
+    at_most,
+    require_choice,
+    required,
+)
+
+
+class InviteProvider(RegisterContractor):
+    """A provider's registration details as entered by an officer."""
+
+    social = BooleanField(_l("这是社会组织"))
+    credit_code = StringField(
+        _l("统一社会信用代码"),
+        [at_most(40)],
+        default="",
+        description=_l("只在街道备案、没有代码的社区社会组织可以不填。"),
+    )
+    owner = StringField(_l("法定代表人或负责人"), [required(), at_most(40)], description=_l("会公开。"))
+    contact = StringField(_l("经办人姓名"), [at_most(40)], description=_l("就是负责人的，不用填。"))
+    channel = RadioField(
+        _l("办理方式"),
+        [require_choice()],
+        choices=[
+            SelectChoice("online", _l("给对方激活码，由它自己在网上办")),
+            SelectChoice("paper", _l("对方交纸质材料，由工作人员代录")),
+        ],
+        default="online",
+    )
+
+
+class PaperScan(Form):
+    """The signed document behind a form that staff fill in for a provider."""
+
+    paper = UploadField(
+        _l("对方签字或盖章的材料"), [required()], description=_l("原件不公开，只公开校验值。")
+    )
+
+
+class PaperQuote(Quote, PaperScan):
+    """A quotation received on paper."""
+
+    provider = RadioField(_l("承接单位"), [require_choice()])

@@ -1,0 +1,144 @@
+"""Views to invite a provider and enter its quotation or bank account.
+
+Its other documents use the provider's own forms: see `handle_project_form`.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from flask import redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from wtforms.fields import SelectChoice
+
+from micro_projects.community.people.activation.rules import LIFE
+from micro_projects.execution.bank.accounts import actions as bank_accounts
+from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.forms import Account
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.project import award_queries, parties
+from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.answering import (
+    attach_project_file,
+    handle_project_form,
+    require_theirs,
+)
+from micro_projects.execution.providers import actions, forms, queries, rules
+from micro_projects.kernel.base32 import grouped
+from micro_projects.kernel.money import ZERO
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+from micro_projects.web.secret_flash import store_secret
+from micro_projects.web.transactions import begin_write
+
+
+@bp.route("/contractors/invite", methods=["GET", "POST"])
+@allow("project.invite_provider")
+def invite_provider() -> Any:
+    """Show and handle the officer's form for inviting a provider."""
+    form, by = forms.InviteProvider(), get_actor()
+
+    def save(at: datetime) -> tuple[str, str]:
+        """Register the provider; return its credit code and, unless it works on paper, an activation code."""
+        contact, on_paper = form.contact.data or form.owner.data, form.channel.data == "paper"
+        firm = actions.invite_provider(
+            by, form.said(), contact, at, social=form.social.data, on_paper=on_paper
+        )
+        return firm.credit_code, "" if on_paper else actions.issue_activation_code(by, firm, at)
+
+    return handle_form(
+        form,
+        save,
+        lambda refused: render_template(
+            "execution/providers/invite.html", form=form, extra=format_refusal_lines(refused)
+        ),
+        lambda codes: _build_result_url(*codes),
+    )
+
+
+def _build_result_url(credit_code: str, activation_code: str) -> str:
+    """Return the URL of the representative's page, which shows the activation code for a few minutes."""
+    path = url_for("projects.speaker", credit_code=credit_code)
+    secret = {"code": grouped(activation_code, 4), "days": LIFE.days}
+    return store_secret(path, secret, now()) if activation_code else path
+
+
+@bp.post("/contractors/<credit_code>/activation-code")
+@allow("project.invite_provider")
+def issue_activation_code(credit_code: str) -> Any:
+    """Issue a new activation code to a provider that has no account yet."""
+    with begin_write() as at:
+        code = actions.issue_activation_code(get_actor(), award_queries.contractor(credit_code), at)
+    return redirect(_build_result_url(credit_code, code), 303)
+
+
+@bp.post("/contractors/<credit_code>/paper")
+@allow("project.set_on_paper")
+def set_on_paper(credit_code: str) -> Any:
+    """Allow or stop the entry of a provider's paper documents."""
+    with begin_write() as at:
+        actions.set_on_paper(
+            get_actor(), award_queries.contractor(credit_code), request.form.get("allowed") == "yes", at
+        )
+    return redirect(url_for("projects.speaker", credit_code=credit_code), 303)
+
+
+@bp.route("/projects/<code>/paper-quote", methods=["GET", "POST"])
+@allow("project.enter_paper")
+def enter_quotation(code: str) -> Any:
+    """Show and handle the form for a quotation received on paper."""
+    project, form = projects.project(code), forms.PaperQuote()
+    form.provider.choices = [
+        SelectChoice(one.credit_code, one.name) for one in queries.list_paper_bidders(project, now())
+    ]
+
+    def save(at: datetime) -> None:
+        """Store the scan and the quotation."""
+        scan = attach_project_file(project, form.paper.prepared, rules.PAPERS["quote"], at, public=False)
+        firm, amount = award_queries.contractor(form.provider.data), form.amount.data or ZERO
+        actions.enter_quotation(
+            get_actor(), project, firm, amount, form.days.data, form.text.data or "", scan, at
+        )
+
+    return handle_project_form(
+        project,
+        "project.enter_paper",
+        form,
+        save,
+        title=_("代录纸质报价"),
+        states=("procuring",),
+        template="execution/providers/quote.html",
+        files=True,
+        keep_draft=False,
+    )
+
+
+@bp.route("/projects/<code>/payee-account", methods=["GET", "POST"])
+@allow("project.enter_account")
+def enter_payee_account(code: str) -> Any:
+    """Show and handle the bank account form for a reimbursement or a provider that works on paper."""
+    project = projects.project(code)
+    require_theirs(project, "project.enter_account")
+    form = Account(holder=parties.firm_of(get_actor(), project).name)
+
+    def save(at: datetime) -> None:
+        """Store the account for finance to verify."""
+        details = Details(form.number.data, form.bank.data, form.bank_code.data or "")
+        bank_accounts.enter_project_account(get_actor(), project, form.holder.data, details, at)
+
+    return handle_project_form(
+        project,
+        "project.enter_account",
+        form,
+        save,
+        title=_("登记收款账户"),
+        lede=_("登记一次，以后的项目都用它。财务打电话核实后，款项才能付出。"),
+        label=_("保存，等电话核实"),
+        keep_draft=False,
+    )
+
+
+bp.add_app_template_global(queries.has_paper)

@@ -1,0 +1,94 @@
+"""Forms for recording a small purchase and claiming its receipts."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask_babel import lazy_gettext as _l
+from wtforms import (
+    BooleanField,
+    DateField,
+    FieldList,
+    FormField,
+    HiddenField,
+    RadioField,
+    StringField,
+)
+from wtforms.fields import SelectChoice
+
+from micro_projects.community.files.forms import UploadField
+from micro_projects.execution.kinds.forms import MAX_ROWS, DeliverLines, FeedbackFields, Row, pad_rows
+from micro_projects.execution.project.forms import EvidenceField
+from micro_projects.execution.purchases.rules import METHODS
+from micro_projects.web.forms import (
+    Form,
+    MoneyField,
+    ValidationError,
+    at_most,
+    reject_personal_numbers,
+    require_choice,
+    required,
+    to_half_width,
+)
+
+
+class ReceiptRow(Row):
+    """One invoice or receipt."""
+
+    seller = StringField(_l("商家"), [required(), at_most(80), reject_personal_numbers])
+    title = StringField(_l("买了什么"), [required(), at_most(80), reject_personal_numbers])
+    amount = MoneyField(_l("金额"), [required()])
+    issued_on = DateField(_l("开票日期"), [required()])
+    number = StringField(_l("票据号码"), [at_most(40)], filters=[to_half_width])
+    scan = UploadField(_l("票据照片或 PDF"), description=_l("原件不公开，只公开校验值。"))
+    earlier = HiddenField()
+    """The token of the scan in a returned claim, which is reused unless another is uploaded."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Build the row, marking the scan as required unless there is an earlier one."""
+        super().__init__(*args, **kwargs)
+        self.scan.flags.required = not self.earlier.data
+
+    def validate_scan(self, field: UploadField) -> None:
+        """Require a new or an earlier scan."""
+        if not field.data and not self.earlier.data:
+            raise ValidationError(_l("请附上这张票据。"))
+
+
+class ClaimReceipts(Form):
+    """The receipts to be reimbursed."""
+
+    receipts = FieldList(FormField(ReceiptRow), _l("票据"), max_entries=MAX_ROWS)
+    declared = BooleanField(
+        _l("这些钱确实用于本项目；商家与我和提案人没有利害关系。"), [required(_l("请确认这一项。"))]
+    )
+
+    def __init__(self, **kwargs: Any) -> None:
+        """Build the form with spare rows."""
+        super().__init__(**kwargs)
+        pad_rows(self.receipts)
+
+
+class RecordPurchase(DeliverLines, ClaimReceipts):
+    """What was bought, with photos and receipts."""
+
+    photo1 = EvidenceField(_l("现场照片"), [required()], description=_l("会公开。请不要拍到别人的脸和门牌。"))
+    photo2 = EvidenceField(_l("照片二"))
+    photo3 = EvidenceField(_l("照片三"))
+
+
+class RecordActivity(RecordPurchase, FeedbackFields):
+    """A service that staff ran or bought, with its participants' feedback."""
+
+    method = RadioField(
+        _l("办理方式"),
+        [require_choice()],
+        choices=[SelectChoice(key, _l(label)) for key, label in METHODS.items()],
+        default="self_run",
+    )
+
+
+class AnnounceDate(Form):
+    """The planned day of an activity or delivery."""
+
+    planned_on = DateField(_l("预计活动或到货日期"), [required()])

@@ -1,0 +1,72 @@
+"""Queries for reimbursements and their receipts."""
+
+from __future__ import annotations
+
+from sqlalchemy import ColumnElement, select
+
+from micro_projects.community.files.models import File
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project import queries as projects
+from micro_projects.execution.purchases.models import PurchaseReceipt
+from micro_projects.execution.purchases.rules import Receipt, is_same_seller
+from micro_projects.extensions import db
+
+
+def find_claim(project_id: int) -> PaymentRequest | None:
+    """Return a purchase's latest reimbursement request. Any earlier ones were returned or reversed."""
+    query = select(PaymentRequest).where(PaymentRequest.project_id == project_id)
+    return db.session.scalar(query.order_by(PaymentRequest.number.desc()).limit(1))
+
+
+def list_receipts(payment_id: int) -> list[tuple[PurchaseReceipt, File]]:
+    """Return a reimbursement's receipts with their scans, in the order entered."""
+    query = select(PurchaseReceipt, File).join(File, File.id == PurchaseReceipt.file_id)
+    query = query.where(PurchaseReceipt.payment_id == payment_id).order_by(PurchaseReceipt.id)
+    return [(receipt, scan) for receipt, scan in db.session.execute(query)]
+
+
+def _list_claimed(condition: ColumnElement[bool]) -> list[tuple[PurchaseReceipt, bytes, PaymentRequest]]:
+    """Return the matching receipts of paid or pending reimbursements, each with its scan's hash and request."""
+    query = (
+        select(PurchaseReceipt, File.sha256, PaymentRequest)
+        .join(File, File.id == PurchaseReceipt.file_id)
+        .join(PaymentRequest, PaymentRequest.id == PurchaseReceipt.payment_id)
+        .where(condition, PaymentRequest.state.not_in(projects.VOID_PAYMENTS))
+    )
+    return [(receipt, digest, claim) for receipt, digest, claim in db.session.execute(query)]
+
+
+def find_claim_by_number(seller: str, number: str) -> PaymentRequest | None:
+    """Return the reimbursement that includes this seller's numbered invoice, or None."""
+    found = _list_claimed(PurchaseReceipt.number == number)
+    return next((claim for one, _hash, claim in found if is_same_seller(one.seller, seller, number)), None)
+
+
+def find_earlier_use(receipt: Receipt) -> PaymentRequest | None:
+    """Return the reimbursement or contractor's payment, in any project, that already uses this receipt.
+
+    Where a number is missing, receipts of one date and amount match by seller or by scan.
+    """
+    scan = db.session.get_one(File, receipt.file_id)
+    alike = (PurchaseReceipt.issued_on == receipt.issued_on) & (PurchaseReceipt.amount == receipt.amount)
+    for one, digest, claim in _list_claimed(alike):
+        unnumbered = not (one.number and receipt.number)
+        if unnumbered and (digest == scan.sha256 or is_same_seller(one.seller, receipt.seller, "")):
+            return claim
+    if not receipt.number:
+        return None
+    invoiced = (
+        select(PaymentRequest, Contractor.name)
+        .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
+        .where(
+            PaymentRequest.invoice_number == receipt.number,
+            PaymentRequest.state.not_in(projects.VOID_PAYMENTS),
+        )
+    )
+    paid = (
+        one
+        for one, name in db.session.execute(invoiced).all()
+        if is_same_seller(name, receipt.seller, receipt.number)
+    )
+    return next(paid, None) or find_claim_by_number(receipt.seller, receipt.number)

@@ -1,0 +1,87 @@
+"""Pure rules for small purchases and their receipts."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import NamedTuple
+
+from micro_projects.execution.payments.rules import AFTER_SETTLEMENT, Condition, invoice_number
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import N_, Refusal
+
+METHODS = {"self_run": N_("社区自办"), "shop": N_("向商家购买")}
+RECORD_DAYS = 30
+"""The working days from approval to record a purchase, until a date is announced."""
+NATIONAL_NUMBER_LENGTH = 20
+"""An electronic invoice's number has this length and is unique whoever issued it."""
+
+NOT_SMALL = Refusal(
+    "not_small_purchase",
+    N_("只有简易程序限额以内的服务和货物，才能由社区直接购买或自办。"),
+    N_("请由街道专员邀请报价。"),
+)
+NO_SUPERVISOR = Refusal(
+    "purchase_unsupervised",
+    N_("还没有可以监督这次采购或活动的居民监督员。"),
+    N_("请先在“谁在监督”页抽出监督员；监督员与您同户的，请由同事经办。"),
+)
+NOT_FOR_PURCHASE = Refusal(
+    "not_for_purchase", N_("凭票报销的项目没有这一步。"), N_("请返回项目页，查看现在要办的事。")
+)
+NO_RECEIPT = Refusal("receipt_needed", N_("还没有填票据。"), N_("请至少填一张发票或收据，并附上照片。"), 422)
+WRONG_RECEIPT = Refusal(
+    "wrong_receipt",
+    N_("第%(row)d张票据的日期或金额不对。"),
+    N_("日期要在立项当天到今天之间，数字要大于零。"),
+    422,
+)
+RECEIPT_USED = Refusal(
+    "receipt_used",
+    N_("第%(row)d张票据已经在项目%(code)s里用过。"),
+    N_("一张票据只能报销一次，请核对商家、号码和照片。"),
+    422,
+)
+OVER_LIMIT = Refusal(
+    "receipts_over_limit",
+    N_("票据合计%(total)s，超过了可以报销的%(limit)s。"),
+    N_("请核对金额；超出的部分不能报销。"),
+    422,
+)
+NOT_AS_SETTLED = Refusal(
+    "receipts_not_as_settled",
+    N_("项目已经结账，留作报销的是%(limit)s，票据合计却是%(total)s。"),
+    N_("请核对金额，两个数要一样。"),
+    422,
+)
+CLAIMED = Refusal("already_claimed", N_("报销单已经提交。"), N_("票据填错了的，请先退回那张报销单。"))
+DATE_PASSED = Refusal("date_passed", N_("预告的日期已经过了。"), N_("请填今天或以后的日期。"), 422)
+
+
+class Receipt(NamedTuple):
+    """An invoice or receipt as entered, with its scan."""
+
+    seller: str
+    title: str
+    number: str
+    issued_on: date
+    amount: Money
+    file_id: int
+
+
+def is_same_seller(one: str, other: str, number: str) -> bool:
+    """Return whether two documents with this number come from one seller, however its name is spaced."""
+    return len(number) == NATIONAL_NUMBER_LENGTH or invoice_number(one) == invoice_number(other)
+
+
+def check_notice_cleared(state: str) -> Condition:
+    """Return the payment condition that residents could object first: a purchase has no award notice."""
+    if state == "settling" or state in AFTER_SETTLEMENT:
+        return Condition(True, N_("验收公示已经结束。"))
+    return Condition(False, N_("验收公示期满后才能报销。"))
+
+
+def check_verified(state: str) -> Condition:
+    """Return the payment condition that a second person has checked the receipts."""
+    if state == "requested":
+        return Condition(False, N_("票据还没有核对。"), {}, "officer")
+    return Condition(True, N_("票据已经核对。"))

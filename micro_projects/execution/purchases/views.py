@@ -1,0 +1,184 @@
+"""Views to announce, record and reimburse a small purchase or self-run activity."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from flask_babel import gettext as _
+
+from micro_projects.community.files.rules import READERS
+from micro_projects.disclosure.redactions.telling import or_blank
+from micro_projects.execution.blueprint import bp
+from micro_projects.execution.payments import conditions
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.answering import (
+    attach_project_file,
+    handle_project_form,
+    require_theirs,
+)
+from micro_projects.execution.project.models import Project
+from micro_projects.execution.purchases import actions, forms, queries, rules
+from micro_projects.execution.purchases.actions import Purchase
+from micro_projects.execution.purchases.rules import Receipt
+from micro_projects.execution.settlement.forms import Settle
+from micro_projects.kernel.refusal import N_, require, require_found
+from micro_projects.kernel.state_machine import WRONG_STATE
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor, get_actor_or_none, now
+from micro_projects.web.optimistic_lock import record_version, require_unchanged
+
+
+@bp.route("/projects/<code>/purchase/date", methods=["GET", "POST"])
+@allow("project.announce_date")
+def announce_date(code: str) -> Any:
+    """Show and handle the form that announces or moves the day."""
+    project = projects.project(code)
+    form = forms.AnnounceDate(planned_on=project.planned_on)
+    return handle_project_form(
+        project,
+        "project.announce_date",
+        form,
+        lambda at: actions.announce_date(get_actor(), project, form.planned_on.data, at),
+        title=_("预告活动或到货日期"),
+        step="purchase",
+        label=_("登记并公开"),
+    )
+
+
+@bp.route("/projects/<code>/purchase", methods=["GET", "POST"])
+@allow("project.purchase")
+def record_purchase(code: str) -> Any:
+    """Show and handle the one form for what was done, its photos and its receipts."""
+    project = projects.project(code)
+    require_theirs(project, "project.purchase")
+    require(project.state == "funded", WRONG_STATE)
+    require(actions.can_purchase(project), rules.NOT_SMALL)
+    is_service = project.kind == "service"
+    first = {"title": project.title, "delivered_on": project.planned_on}
+    form = (forms.RecordActivity if is_service else forms.RecordPurchase)(project.kind, lines=[first])
+
+    def save(at: datetime) -> None:
+        """Record the purchase described in the form."""
+        purchase = Purchase(
+            form.method.data if is_service else "shop",
+            form.text.data,
+            form.read_lines(),
+            [(one.prepared, one.told) for one in (form.photo1, form.photo2, form.photo3) if one.prepared],
+            _store_receipts(project, form, {}, at),
+            form.read_feedback() if is_service else None,
+        )
+        actions.record_purchase(get_actor(), project, purchase, at)
+
+    return handle_project_form(
+        project,
+        "project.purchase",
+        form,
+        save,
+        title=_("登记完成情况并报销"),
+        lede=_("办完以后填这一张表。监督员查看、街道验收、公示期满后，财务按票据报销给您。"),
+        template="execution/purchases/record.html",
+        files=True,
+    )
+
+
+@bp.route("/projects/<code>/purchase/receipts", methods=["GET", "POST"])
+@allow("project.claim_receipts")
+def claim_receipts(code: str) -> Any:
+    """Show and handle the form for correcting a returned claim, prefilled with its receipts."""
+    project = projects.project(code)
+    require_theirs(project, "project.claim_receipts")
+    claim = require_found(queries.find_claim(project.id) if project.purchase else None, rules.NOT_SMALL)
+    earlier = queries.list_receipts(claim.id)
+    rows = [
+        {
+            "seller": or_blank(one.seller_told),
+            "title": or_blank(one.title_told),
+            "amount": one.amount,
+            "issued_on": one.issued_on,
+            "number": one.number,
+            "earlier": scan.token,
+        }
+        for one, scan in earlier
+    ]
+    form, scans = forms.ClaimReceipts(receipts=rows), {scan.token: scan.id for _receipt, scan in earlier}
+    return handle_project_form(
+        project,
+        "project.claim_receipts",
+        form,
+        lambda at: actions.claim_receipts(
+            get_actor(), project, _store_receipts(project, form, scans, at), at
+        ),
+        title=_("更正票据，重新报销"),
+        lede=_("不报销的票据，请清空它的各栏。照片不换的，不用再传。"),
+        template="execution/purchases/claim.html",
+        files=True,
+        claim=claim,
+    )
+
+
+def _store_receipts(
+    project: Project, form: forms.ClaimReceipts, scans: dict[str, int], at: datetime
+) -> list[Receipt]:
+    """Attach the uploaded scans privately and return the receipts. `scans` holds earlier file ids by token."""
+    receipts = []
+    for row in (entry.form for entry in form.receipts if not entry.form.is_blank()):
+        uploaded = attach_project_file(project, row.scan.prepared, N_("票据"), at, public=False)
+        file_id = require_found(uploaded or scans.get(row.earlier.data), rules.NO_RECEIPT)
+        receipts.append(
+            Receipt(
+                row.seller.data,
+                row.title.data,
+                row.number.data or "",
+                row.issued_on.data,
+                row.amount.data,
+                file_id,
+            )
+        )
+    return receipts
+
+
+@bp.route("/projects/<code>/purchase/settle", methods=["GET", "POST"])
+@allow("project.settle")
+def settle_purchase(code: str) -> Any:
+    """Show and handle the form with which finance reimburses and settles in one step."""
+    project, form = projects.project(code), Settle(text=_("按核对过的票据报销，余款退回。"))
+    require_theirs(project, "project.settle")
+    claim = require_found(queries.find_claim(project.id) if project.purchase else None, rules.NOT_SMALL)
+    record_version(claim.id)
+
+    def save(at: datetime) -> None:
+        """Settle, unless the receipts were replaced after the page was loaded."""
+        require_unchanged((queries.find_claim(project.id) or claim).id)
+        actions.settle_purchase(get_actor(), project, form.text.data, at)
+
+    checked = (
+        conditions.to_release(project, claim, get_actor(), now())
+        if claim.state in projects.OPEN_PAYMENTS
+        else []
+    )
+    return handle_project_form(
+        project,
+        "project.settle",
+        form,
+        save,
+        title=_("报销并决算"),
+        lede=_("提交后余款立即退回，决算公开，不能撤回。"),
+        label=_("报销并决算"),
+        step="settle",
+        template="execution/purchases/settle.html",
+        claim=claim,
+        unmet=[conditions.shown(one) for one in checked if not one.met],
+    )
+
+
+@bp.app_template_global()
+def load_receipts(project: Project, claim: PaymentRequest | None = None) -> dict[str, Any] | None:
+    """Return the receipts of a purchase's `claim`, by default its latest; None for other projects."""
+    claim = (claim or queries.find_claim(project.id)) if project.purchase else None
+    if claim is None:
+        return None
+    by = get_actor_or_none()
+    may_open = by is not None and by.holds(READERS, project.path)
+    return {"claim": claim, "rows": queries.list_receipts(claim.id), "may_open": may_open}

@@ -1,0 +1,20 @@
+"""A community whose rules have the simplified procedure and go by kind."""
+
+import pytest
+
+from makers.projects import Works
+from makers.purchases import ProjectForms
+from micro_projects.cycles.pack import Pack
+
+
+@pytest.fixture
+def works(inside, clock, founded):
+    made = Works(inside, clock, founded)
+    made.begin(Pack(procedure="simplified", by_kind=True))
+    made.oversee()
+    return made
+
+
+@pytest.fixture
+def forms(works):
+    return ProjectForms(works)

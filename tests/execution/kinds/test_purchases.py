@@ -1,0 +1,152 @@
+"""Small purchases and self-run activities, from approval to settlement."""
+
+from datetime import timedelta
+
+import pytest
+from sqlalchemy import text
+from sqlalchemy.exc import DBAPIError
+
+from makers.projects import SUPERVISOR, Works
+from micro_projects.demo import small_purchase
+from micro_projects.demo.stage import Stage
+from micro_projects.demo.visitor import Stuck
+from micro_projects.execution.bank import queries as bank
+from micro_projects.execution.payments import actions as payments
+from micro_projects.execution.project import queries
+from micro_projects.execution.purchases.actions import can_purchase
+from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.transactions import begin_write
+from support.examined import findings
+from support.founded import PASSWORD
+
+pytestmark = pytest.mark.founded
+
+COST = Money.yuan(6_000)
+
+
+@pytest.mark.each_database
+def test_a_tea_party_is_settled_in_twelve_staff_submissions(works, forms):
+    works.overseen = False
+    works.born(COST, "service", title="长者茶话会")
+    stage, sent = Stage(works.app, works.clock, forms.connect, PASSWORD, lambda line: None), []
+    for login in ("worker1", "worker2", "affairs", "officer", "finance", "moderator"):
+        stage.by(login).client.event_hooks["request"].append(lambda request: sent.append(request.method))
+    small_purchase.settle(stage, works.code)
+    assert findings() == []
+    assert sent.count("POST") == 12
+    project = works.project
+    account, (claim,) = queries.settlement(project.id), queries.payments(project.id)
+    assert (account.paid, account.retention, account.remainder) == (Money.yuan(5_820), ZERO, Money.yuan(180))
+    assert len({claim.requested_by, claim.verified_by, claim.released_by}) == 3
+    assert (project.state, project.retention_until, list(queries.waits(project.id))) == ("settled", None, [])
+    record = forms.open("", "/delivery").text
+    assert "43人满意" in record
+    assert "街坊茶点铺" in record
+    assert "管养和保修不适用" in forms.sign_in("").get(f"/notices/{works.code}-E3").text
+    assert "还没有单位登记" in forms.sign_in("").get("/contractors").text
+    releases = forms.sign_in("").get("/open-data/FT-LH/2026/ocds-releases.json").file
+    assert b'"direct"' in releases
+
+
+def test_a_refused_purchase_names_the_mistake_and_stores_nothing(works, forms):
+    works.born(COST, "service")
+    tomorrow = (works.today() + timedelta(days=1)).isoformat()
+    for changes, message in (
+        ({"receipts-0-amount": "6000.01"}, "超过了可以报销"),
+        ({"receipts-0-issued_on": "2025-12-31"}, "第1张票据的日期"),
+        ({"receipts-1-amount": "5"}, "请附上这张票据"),
+        ({"lines-0-delivered_on": tomorrow}, "日期或数字不对"),
+        ({"asked": "41"}, "反馈的人数不对"),
+    ):
+        with pytest.raises(Stuck, match=f"422.*{message}"):
+            forms.record_purchase(**changes)
+    assert (works.project.state, works.project.purchase, queries.contract(works.project.id)) == (
+        "funded",
+        "",
+        None,
+    )
+
+
+def test_only_small_supervised_services_and_goods_can_be_purchased(works, forms):
+    works.overseen = False
+    assert not can_purchase(works.born(COST, "works").project)
+    assert not can_purchase(works.born(Money(20_000_01), "goods").project)
+    with pytest.raises(DBAPIError), begin_write():
+        db.session.execute(text("UPDATE project SET purchase = 'shop' WHERE kind = 'works'"))
+    assert can_purchase(works.born(Money(20_000_00), "goods").project)
+    with pytest.raises(Stuck, match="还没有可以监督"):
+        forms.record_purchase()
+
+
+def test_older_rules_keep_retention_and_allow_no_purchase(inside, clock, founded):
+    works = Works(inside, clock, founded).begin()
+    assert not can_purchase(works.born(kind="service").project)
+    works.registered().procuring().quoted().awarded().contracted()
+    assert queries.contract(works.project.id).retention == 300
+
+
+@pytest.mark.parametrize("number", ["No. 00120034", ""])
+def test_a_receipt_is_claimed_once_across_projects(works, forms, number):
+    first = works.born(COST, "goods").code
+    forms.record_purchase()
+    works.born(COST, "service")
+    with pytest.raises(Stuck, match=f"已经在项目{first}里用过"):
+        forms.record_purchase("worker2", **{"receipts-0-number": number})
+
+
+def test_the_buyer_cannot_verify_and_nothing_is_paid_before_the_notice_ends(works, forms):
+    works.born(COST, "service")
+    forms.submit("worker1", "/purchase/date", planned_on=works.today().isoformat())
+    assert "请居民监督员到场" in forms.sign_in(SUPERVISOR).get("/letters").text
+    forms.record_purchase(satisfied="10")
+    claim = queries.payment(works.project.id, 1)
+    with pytest.raises(Refused) as refused, begin_write() as now:
+        payments.verify_payment(works.as_("worker1"), works.project, claim, now)
+    assert refused.value.refusal.status == 403
+    forms.cosign()
+    with pytest.raises(Stuck, match="满意的参加者不到"):
+        forms.submit("officer", "/acceptance/accept")
+    forms.submit("officer", "/acceptance/accept", reason="下雨改在室内，场地偏挤。")
+    with pytest.raises(Refused) as refused, begin_write() as now:
+        payments.release_payment(works.as_("finance"), works.project, claim, now)
+    assert "公示期满后才能报销" in str(refused.value.facts["conditions"])
+
+
+@pytest.mark.integration
+def test_goods_are_rectified_and_a_corrected_claim_is_what_gets_paid(works, forms):
+    works.born(COST, "goods")
+    forms.record_purchase()
+    forms.submit(SUPERVISOR, "/acceptance/items/1/fail", text="多算了一箱。")
+    with pytest.raises(Stuck, match="还没有写理由"):
+        forms.cosign(item5="not_applicable")
+    forms.cosign(item5="not_applicable", reason="折叠凳没有说明书。")
+    forms.submit("officer", "/payments/1/return", reason="多算了一箱。")
+    assert "更正票据" in forms.sign_in("worker1").get("/desk").text
+    with pytest.raises(Stuck, match="403"):
+        forms.open("worker2", "/purchase/receipts")
+    forms.submit("worker1", "/purchase/receipts", declared="y", **{"receipts-0-amount": "5500"})
+    forms.submit("worker1", "/acceptance/items/1/mend", text="已经更正。")
+    forms.submit(SUPERVISOR, "/acceptance/items/1/again", passed="yes")
+    forms.submit("officer", "/acceptance/accept", maintainer="老年协会", signed_by="保管员")
+    notice = forms.sign_in("").get(f"/notices/{works.code}-E3").text
+    assert "到货40件，由老年协会保管" in notice
+    assert "折叠凳没有说明书" in notice
+    works.pass_days(14)
+    forms.submit("finance", "/payments/2/return", reason="应按折后价。")
+    with pytest.raises(Stuck, match="409"):
+        forms.submit("finance", "/purchase/settle")
+    forms.submit("worker1", "/purchase/receipts", declared="y", **{"receipts-0-amount": "5400"})
+    forms.submit("officer", "/payments/3", action="/verify")
+    forms.submit("finance", "/purchase/settle")
+    account = queries.settlement(works.project.id)
+    assert (account.paid, account.owed, account.remainder) == (Money.yuan(5_400), ZERO, Money.yuan(600))
+
+    forms.submit("worker1", "/payee-account", bank="青禾银行", number="4000020109200001")
+    finance, payee = forms.sign_in("finance"), queries.payment(works.project.id, 3).invoice_issuer
+    finance.submit(f"/contractors/{payee}/account", called="0000-1", heard="4000020109200001")
+    (line,) = bank.to_order(works.project.path)
+    assert line.is_ready
+    assert line.amount == account.paid
+    assert findings() == []
