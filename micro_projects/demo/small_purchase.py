@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, timedelta
 
 from micro_projects.demo import executing, proposing
-from micro_projects.demo.pictures import picture
+from micro_projects.demo.pictures import illustrate, picture
 from micro_projects.demo.stage import Stage
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.money import Money
@@ -59,7 +59,7 @@ def _draw_supervisors(stage: Stage, code: str) -> date:
 def _record_activity(stage: Stage, work: executing.Work, day: date) -> None:
     """Enter the session, a photo, the feedback and the receipts in one form."""
     fields = {"lines-0-quantity": "58", "asked": "45", "satisfied": "43", "declared": "y"}
-    files = {"photo1": ("activity.jpg", picture(work.code, 9), "image/jpeg")}
+    files = {"photo1": ("activity.jpg", illustrate(work.title), "image/jpeg")}
     for row, (seller, title, percent) in enumerate(EXPENSES):
         fields |= {
             f"receipts-{row}-seller": seller,
@@ -68,7 +68,7 @@ def _record_activity(stage: Stage, work: executing.Work, day: date) -> None:
             f"receipts-{row}-issued_on": day.isoformat(),
             f"receipts-{row}-number": f"{day:%m%d}{work.code[-3:]}{row}",
         }
-        files[f"receipts-{row}-scan"] = ("receipt.jpg", picture(work.code, row), "image/jpeg")
+        files[f"receipts-{row}-scan"] = ("receipt.jpg", picture(work.code, 90 + row), "image/jpeg")
     page = stage.by("worker1").submit(
         f"/projects/{work.code}/purchase",
         "/purchase",

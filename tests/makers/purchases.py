@@ -12,7 +12,7 @@ from support.founded import PASSWORD
 
 
 def make_uploads(*names):
-    return {name: ("photo.jpg", picture(name, 1), "image/jpeg") for name in names}
+    return {name: ("photo.jpg", picture(name, 90), "image/jpeg") for name in names}
 
 
 @dataclass

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.execution.contracts.models import Contract
@@ -34,6 +34,8 @@ def record_lines(
     """
     kind = project.paperwork
     first, today = (at.astimezone(ZONE).date() for at in (project.born_at, now))
+    if project.is_imported:  # it began before it was entered here
+        first = date.min
     for line in lines:
         require(first <= line.delivered_on <= today and line.quantity > 0, rules.WRONG_LINE, title=line.title)
         db.session.add(DeliveryLine(project_id=project.id, evidence_id=evidence.id, **line._asdict()))

@@ -74,8 +74,10 @@ class Purchase:
 
 
 def can_purchase(project: Project) -> bool:
-    """Return whether the project is small enough and no quotations have been invited."""
-    return project.state == "funded" and may_purchase(project.paperwork, project.approved, pack_of(project))
+    """Return whether the project is small enough, contributions included, and no quotations have been invited."""
+    return project.state == "funded" and may_purchase(
+        project.paperwork, ledger.balance(project.id, "committed"), pack_of(project)
+    )
 
 
 def announce_date(by: Actor, project: Project, day: date, now: datetime) -> None:
@@ -103,6 +105,7 @@ def record_purchase(by: Actor, project: Project, purchase: Purchase, now: dateti
     parties.require_going_on(project)
     require(parties.supervisors(project) - with_households([by.id]), rules.NO_SUPERVISOR)
     project.purchase = purchase.method
+    waiting.complete_task(project, "procure", now)
     db.session.flush()
     milestone = _open_contract(by, project, purchase, now)
     for photo, metadata in purchase.photos:
@@ -119,7 +122,7 @@ def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetim
         project_id=project.id,
         contractor_id=_get_payee(by, now).id,
         number=f"{project.code}-BX",
-        amount=min(ledger.balance(project.id, "committed"), Money(pack.simplified_limit)),
+        amount=ledger.balance(project.id, "committed"),
         advance=ZERO,
         retention=0,
         penalty=0,
