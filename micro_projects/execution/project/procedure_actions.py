@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.funds import queries as funds
+from micro_projects.execution.project import waiting
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -24,4 +26,8 @@ def apply_limit(by: Actor, project_id: int, now: datetime) -> None:
     cost = Money.sum(balances.get(kind, ZERO) for kind in _COST_ACCOUNTS)
     if cost.fen > cycles.pack_for(project).simplified_limit:
         project.simplified = False
+        if waiting.is_open(project, "purchase"):  # too large now to be bought against receipts
+            waiting.complete_task(project, "purchase", now)
+            due = places.due_after(now, cycles.pack_for(project).procure_days)
+            waiting.open_task(project, "procure", "officer", now, due=due)
         announce_change(by, project, project.author_id, cost, now)
