@@ -28,6 +28,7 @@ nav:
           - procedure/deliberation.md
           - procedure/voting.md
           - procedure/execution.md
+          - procedure/kinds.md
           - procedure/money.md
           - procedure/supervision.md
           - procedure/notices.md
@@ -45,6 +46,7 @@ nav:
           - procedure/deliberation.zh-CN.md
           - procedure/voting.zh-CN.md
           - procedure/execution.zh-CN.md
+          - procedure/kinds.zh-CN.md
           - procedure/money.zh-CN.md
           - procedure/supervision.zh-CN.md
           - procedure/notices.zh-CN.md
