@@ -146,6 +146,7 @@ def test_goods_are_rectified_and_a_corrected_claim_is_what_gets_paid(works, form
     forms.submit("worker1", "/payee-account", bank="青禾银行", number="4000020109200001")
     finance, payee = forms.sign_in("finance"), queries.payment(works.project.id, 3).invoice_issuer
     finance.submit(f"/contractors/{payee}/account", called="0000-1", heard="4000020109200001")
+    db.session.rollback()
     (line,) = bank.to_order(works.project.path)
     assert line.is_ready
     assert line.amount == account.paid
