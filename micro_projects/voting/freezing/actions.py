@@ -57,7 +57,7 @@ TOO_LITTLE = N_(
     "%(round)s作废以后，年度资金中还剩%(left)s，不够办任何一件，不再重新表决；还在等表决的提案本年度办不了。"
 )
 BEFORE_SESSION = timedelta(minutes=10)
-"""How long before the session that decides it the list is frozen without the simplified proposals that are not ready."""
+"""How long before its session a simplified round is frozen without the proposals that are not ready."""
 
 
 def must_freeze_at(cycle: Cycle, candidates: Sequence[Candidate]) -> datetime | None:
