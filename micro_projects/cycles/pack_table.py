@@ -13,9 +13,12 @@ from micro_projects.cycles.pack import LABELS, SOURCE, Pack
 from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES
 from micro_projects.cycles.pack_groups import ENTRIES, GROUPS
 from micro_projects.cycles.pack_rules import OUTSIDE, Fault, fits, in_points
+from micro_projects.cycles.presets import build_pack
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 
+_DEFAULTS = (Pack(), build_pack())
+"""Both count as the system's defaults: those of older cycles, and those offered to a new community."""
 _YES, _NO = N_("是"), N_("否")
 _POINTS = N_("%(n)s 分")
 _PER_BALLOT = N_("每张选票 %(n)s 分")
@@ -75,8 +78,10 @@ def parts(pack: Pack, only: Collection[str] = (), before: Pack | None = None) ->
 
 def changed(pack: Pack, before: Pack | None = None) -> list[PackLine]:
     """Format the applicable rules that differ from `before`, or from the defaults if it is None."""
-    other = before or Pack()
-    differs = [name for name in LABELS if getattr(pack, name) != getattr(other, name)]
+    others = (before,) if before else _DEFAULTS
+    differs = [
+        name for name in LABELS if all(getattr(pack, name) != getattr(other, name) for other in others)
+    ]
     return [_line(pack, name, before) for name in differs if fits(pack, name)]
 
 
@@ -84,7 +89,7 @@ def _line(pack: Pack, name: str, before: Pack | None = None) -> PackLine:
     """Format one rule with its source, and with its default and previous values where they differ."""
     value, standard = getattr(pack, name), getattr(Pack(), name)
     made = PackLine(_(LABELS[name]), said(pack, name), usual_source(name), says=_(ENTRIES[name].says))
-    if value != standard:
+    if all(value != getattr(default, name) for default in _DEFAULTS):
         made = replace(made, source=_(OWN), default=shown(name, standard))
     if before is not None and (not fits(before, name) or getattr(before, name) != value):
         was = said(before, name) if fits(before, name) else _("没有这一条")

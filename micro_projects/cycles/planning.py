@@ -15,9 +15,10 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES, Entry
 from micro_projects.cycles.pack_groups import ENTRIES, GROUPS
 from micro_projects.cycles.pack_table import amount, shown, usual_source
+from micro_projects.cycles.presets import build_pack
 from micro_projects.web.i18n.locale import language
 
-_USUAL = Pack()
+_USUAL = build_pack()
 
 
 @dataclass(frozen=True, slots=True)

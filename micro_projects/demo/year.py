@@ -84,6 +84,8 @@ class Year:
             f"/c/{self.place}/cycles/new",
             year=str(self.year),
             **MONEY,
+            procedure="standard",
+            by_kind="",
             preview="1",
             **{name: f"{self._day(n):%Y-%m-%d}" for name, n in FIRST_DAYS.items()},
         )

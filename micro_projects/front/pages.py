@@ -64,6 +64,8 @@ MAIN_RULES = frozenset(
         "caps",
         "proposals_per_resident",
         "seconders",
+        "simplified_limit",
+        "simplified_resolve_by",
         "resolve_by",
         "unit",
         "ballot_choices",

@@ -37,6 +37,8 @@ class Progress:
     days_left: int | None
     shown: Sequence[Shown]
     round: Round | None
+    simplified: bool = False
+    """Whether the stage and round are those of the simplified procedure."""
 
     @property
     def words(self) -> str:
@@ -50,7 +52,7 @@ class Progress:
     @property
     def by_council(self) -> bool:
         """Whether the council decides instead of the residents, by the rules or because of low turnout."""
-        return (self.round or self.cycle.pack).resolve_by == "council"
+        return (self.round or self.cycle.pack.for_procedure(self.simplified)).resolve_by == "council"
 
     @property
     def url(self) -> str:
@@ -73,18 +75,35 @@ def progress(
     """
     cycle = year.cycle
     own = [s for s in shown if s.notice.cycle_id == cycle.id and s.notice.owner_code == cycle.code]
-    newest = max((r for r in rounds if r.cycle_id == cycle.id), key=lambda r: r.id, default=None)
+    held = [r for r in rounds if r.cycle_id == cycle.id]
+    simplified = _shows_simplified(own, held)
+    posted = [s.posted for s in own if s.notice.kind == "C1" or s.notice.simplified == simplified]
+    newest = max((r for r in held if r.simplified == simplified), key=lambda r: r.id, default=None)
     vote = _vote(newest, now) if newest else None
-    standing = station_rules.standing(cycle.state, year.phases, [s.posted for s in own], vote, now)
+    standing = station_rules.standing(cycle.state, year.phases, posted, vote, now)
     return Progress(
         place,
         cycle,
         standing,
-        _dates(year, station_rules.gates([s.posted for s in own], vote, now), newest, now) if dated else [],
+        _dates(year, station_rules.gates(posted, vote, now), newest, now, simplified) if dated else [],
         station_rules.days_left(standing.until, now, ZONE),
         own,
         newest,
+        simplified,
     )
+
+
+def _shows_simplified(notices: Sequence[Shown], rounds: Sequence[Round]) -> bool:
+    """Return whether a cycle's progress is that of its simplified proposals, which lead until they are decided."""
+    for one in rounds:
+        if one.state != "adopted":
+            return one.simplified
+    if not any(s.notice.simplified for s in notices) or any(not one.simplified for one in rounds):
+        return False
+    has_standard = any(
+        s.notice.kind == "D1" and s.posted.subjects and not s.notice.simplified for s in notices
+    )
+    return not (has_standard and any(s.notice.kind == "D3" and s.posted.passed for s in notices))
 
 
 def _vote(one: Round, now: datetime) -> Vote:
@@ -102,8 +121,10 @@ def _vote(one: Round, now: datetime) -> Vote:
     )
 
 
-def _dates(year: Year, gates: Mapping[str, Posted], round_: Round | None, now: datetime) -> list[str]:
-    """Return a formatted date range for each of the cycle's seven stages."""
+def _dates(
+    year: Year, gates: Mapping[str, Posted], round_: Round | None, now: datetime, simplified: bool
+) -> list[str]:
+    """Return a formatted date range for each of the cycle's seven stages; `simplified` ones have no earliest date."""
     proposing, deliberating = year.phases["proposing"], year.phases["deliberating"]
     voting: tuple[datetime, datetime | None] = (year.phases["voting"][0], None)
     if round_ and not round_.without_vote:
@@ -111,11 +132,11 @@ def _dates(year: Year, gates: Mapping[str, Posted], round_: Round | None, now: d
     return [
         _span(*proposing),
         _notice_span(gates.get("D1")),
-        _span(*deliberating),
+        "" if simplified else _span(*deliberating),
         _notice_span(gates.get("D2")),
-        _span(*voting),
+        "" if simplified and voting[1] is None else _span(*voting),
         _notice_span(gates.get("D3")),
-        _span(*year.phases["executing"]),
+        "" if simplified else _span(*year.phases["executing"]),
     ]
 
 

@@ -29,6 +29,7 @@ from micro_projects.proposals.proposal.life import FREE, TONES
 from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.proposals.proposal.models import HasText, ProposalVersion
 from micro_projects.proposals.proposal.moving import is_worker
+from micro_projects.proposals.proposal.procedure import is_simplified
 from micro_projects.proposals.proposal.text_fields import Text
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web.access import allow
@@ -39,6 +40,7 @@ WORDS = {
     "kinds": KINDS,
     "states": STATES,
     "tones": TONES,
+    "is_simplified": is_simplified,
     "negative_list": NEGATIVE_LIST,
     "legal_grounds": LEGAL_GROUNDS,
 }

@@ -9,14 +9,17 @@ from flask import render_template
 from flask_babel import gettext as _
 
 from micro_projects.community.files import actions as file_actions
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.proposal import page_queries, queries, rules, showing
-from micro_projects.proposals.proposal.forms import DecisionForm, PrepareForm, ScreenForm
+from micro_projects.proposals.proposal.forms import DecisionForm, PrepareForm
 from micro_projects.proposals.proposal.moving import require_no_interest
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
+from micro_projects.proposals.screening.forms import ReviewForm
 from micro_projects.proposals.views import WORDS, address
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
@@ -32,7 +35,7 @@ from micro_projects.web.preview import publish
 @allow("proposal.screening")
 def screening(code: str) -> Any:
     """Show a proposal's screening page with the forms available to the user."""
-    return _screening_page(code, PrepareForm(), ScreenForm())
+    return _screening_page(code, PrepareForm(), ReviewForm())
 
 
 @bp.post("/proposals/<code>/screening/prepare")
@@ -51,7 +54,7 @@ def prepare(code: str) -> Any:
     return handle_form(
         form,
         do,
-        lambda refused: _screening_page(code, form, ScreenForm(formdata=None), format_refusal_lines(refused)),
+        lambda refused: _screening_page(code, form, ReviewForm(formdata=None), format_refusal_lines(refused)),
         address(code),
     )
 
@@ -60,7 +63,7 @@ def prepare(code: str) -> Any:
 @allow("proposal.screen")
 def screen(code: str) -> Any:
     """Submit the officer's screening decision (P4)."""
-    form, proposal = ScreenForm(), queries.by_code(code)
+    form, proposal = ReviewForm(), queries.by_code(code)
 
     def do(at: datetime) -> None:
         """Record the screening decision unless the text changed since the page was loaded."""
@@ -69,6 +72,11 @@ def screen(code: str) -> Any:
         screening_actions.screen(
             get_actor(), proposal, passed, form.ground.data, form.reason.data, at, **form.get_filled()
         )
+        if passed:
+            feasible = form.feasible.data != "no"
+            proposal_hooks.assess_screened_proposal(
+                get_actor(), proposal, form.price.data, feasible, form.reason.data, at
+            )
 
     return handle_form(
         form,
@@ -94,6 +102,7 @@ def _screening_page(code: str, preparing: Any, deciding: Any, extra: Any = ()) -
         sheet=sheet,
         p=p,
         text=sheet.version,
+        limit=Money(sheet.cycle.pack.simplified_limit),
         preparing=preparing if prepares else None,
         deciding=deciding if may(get_actor(), "proposal.screen", p.place_id, p.path) and not aside else None,
         until=showing.deadline(sheet),

@@ -16,9 +16,11 @@ from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Described
+from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.supervision.audits import follow_up_actions, queries, rules
 from micro_projects.supervision.audits.desk import desk
 from micro_projects.supervision.audits.flags import desk_reading
+from micro_projects.supervision.audits.flags.limit_queries import render_split_warning
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.web import hookspecs as web_hooks
@@ -46,6 +48,7 @@ def begins_at(who: Actor) -> str:
 
 
 BINDINGS = (
+    proposal_hooks.render_proposal_sections.bind(render_split_warning),
     conduct_hooks.check_audit_covers_place.bind(covers),
     letter_hooks.describe_subjects.bind("audit", describe),
     web_hooks.list_desk_items.bind("audits", desk),

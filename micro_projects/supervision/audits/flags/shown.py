@@ -14,6 +14,7 @@ from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.supervision.audits.flags.check import Check
 from micro_projects.supervision.audits.flags.check import Columns as Columns
+from micro_projects.supervision.audits.flags.limit_queries import list_splits
 from micro_projects.supervision.audits.flags.money_checks import CHECKS as MONEY
 from micro_projects.supervision.audits.flags.role_queries import list_combined_roles
 
@@ -33,6 +34,17 @@ CHECKS = (
             ("cap", N_("上限"), "money"),
             ("percent", N_("占上限的百分比"), "number"),
             ("others", N_("名称相近的提案"), "text"),
+        ),
+    ),
+    Check(
+        "limit_split",
+        N_("可能拆分以适用简易程序"),
+        N_("同一社区同一年走简易程序的几件提案，名称相近，或者提案人和地点相同，合计超过限额。"),
+        (
+            ("title", N_("提案"), "text"),
+            ("codes", N_("编号"), "text"),
+            ("total", N_("金额合计"), "money"),
+            ("limit", N_("简易程序限额"), "money"),
         ),
     ),
     Check(
@@ -200,6 +212,7 @@ def looked(paths: Sequence[str], now: datetime) -> Looked:
         "in_turn": money_rules.in_turn(money.bids),
         "hung": hung,
         "near_cap": flag_queries.near_cap(paths, packs),
+        "limit_split": list_splits(paths, packs),
         "same_firm": flag_rules.same_firm(signed),
         "split": flag_rules.split(signed),
         "varied": flag_rules.varied(signed),

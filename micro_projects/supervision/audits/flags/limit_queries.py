@@ -1,0 +1,85 @@
+"""Possible splitting under the simplified limit, for the auditor's dashboard and the proposal's own page."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+
+from flask import render_template
+from markupsafe import Markup
+from sqlalchemy import ColumnElement, exists, select
+from sqlalchemy.orm import aliased
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.pack import Pack
+from micro_projects.deliberation.discussion.opinions.models import Opinion
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.money import Money
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal.machine import MACHINE
+from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
+from micro_projects.supervision.audits.flags.limit_rules import LimitSplit, Part, find_split
+from micro_projects.supervision.audits.flags.scope import within
+
+LOOKED_AT = 2_000
+"""The maximum number of proposals examined, newest first."""
+_ENDED = sorted(set(MACHINE.finals) - {"approved"})
+
+
+def list_splits(paths: Sequence[str], packs: Mapping[int, Pack]) -> list[LimitSplit]:
+    """Return the possible splits in these areas, largest first. `packs` holds the rules of their cycles."""
+    if all(pack.procedure == "standard" for pack in packs.values()):
+        return []
+    found = {
+        split.codes: split
+        for parts in _load_parts(within(SubjectRow.path, paths))
+        for part in parts
+        if (split := find_split(part, parts))
+    }
+    return sorted(found.values(), key=lambda split: split.total, reverse=True)
+
+
+def render_split_warning(proposal: Proposal, actor: Actor | None, now: datetime) -> str:
+    """Render the warning on a proposal's page, where the council and residents see it before the vote."""
+    if not proposal.simplified:
+        return ""
+    for parts in _load_parts(
+        SubjectRow.place_id == proposal.place_id, Cycle.year == proposals.cycle_of(proposal).year
+    ):
+        for part in parts:
+            if part.code == proposal.code and (split := find_split(part, parts)):
+                return Markup(render_template("proposals/_split_warning.html", split=split, code=part.code))
+    return ""
+
+
+def _load_parts(*conditions: ColumnElement[bool]) -> list[list[Part]]:
+    """Return the simplified proposals that are or may yet be approved, grouped by community and year."""
+    price = (
+        select(Opinion.price)
+        .where(
+            Opinion.proposal_id == Proposal.id, Opinion.version == Proposal.version, Opinion.kind == "price"
+        )
+        .order_by(Opinion.id.desc())
+        .limit(1)
+    )
+    carried_on = exists().where(aliased(Proposal).carried_from_id == Proposal.id)
+    query = (
+        select(Proposal, Cycle, ProposalVersion.location, price.scalar_subquery())
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .join(Cycle, Cycle.id == SubjectRow.cycle_id)
+        .join(
+            ProposalVersion,
+            (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),
+        )
+        .where(Proposal.simplified, Proposal.state.not_in(_ENDED), ~carried_on, *conditions)
+        .order_by(Proposal.id.desc())
+        .limit(LOOKED_AT)
+    )
+    groups: dict[tuple[int, int], list[Part]] = {}
+    for one, cycle, location, priced in db.session.execute(query):
+        limit = Money(cycle.pack.simplified_limit)
+        part = Part(one.code, one.title, one.author_id, location, priced or one.estimate, limit)
+        groups.setdefault((one.place_id, cycle.year), []).append(part)
+    return list(groups.values())

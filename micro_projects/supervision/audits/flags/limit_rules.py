@@ -1,0 +1,48 @@
+"""The red flag for one project that may have been split to stay under the simplified limit."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from micro_projects.kernel.money import Money
+from micro_projects.supervision.audits.flags.rules import titles_alike
+
+
+class Part(NamedTuple):
+    """A proposal under the simplified procedure, with its price and its cycle's limit."""
+
+    code: str
+    title: str
+    author_id: int
+    location: str
+    cost: Money
+    limit: Money
+
+
+class LimitSplit(NamedTuple):
+    """Related proposals whose total exceeds the limit. `title` and `url` are those of the one examined."""
+
+    title: str
+    url: str
+    codes: str
+    total: Money
+    limit: Money
+    parts: Sequence[Part]
+
+
+def find_split(part: Part, same_year: Sequence[Part]) -> LimitSplit | None:
+    """Return `part` with the proposals related to it, if together they exceed its limit."""
+    parts = sorted(other for other in same_year if other == part or _are_related(part, other))
+    total = Money.sum(one.cost for one in parts)
+    if len(parts) < 2 or total <= part.limit:
+        return None
+    codes = ", ".join(one.code for one in parts)
+    return LimitSplit(part.title, f"/proposals/{part.code}", codes, total, part.limit, parts)
+
+
+def _are_related(one: Part, other: Part) -> bool:
+    """Return whether two proposals have the same author and location, or similar titles."""
+    return (one.author_id, one.location) == (other.author_id, other.location) or titles_alike(
+        one.title, other.title
+    )

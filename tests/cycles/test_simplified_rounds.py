@@ -1,0 +1,105 @@
+"""Deciding simplified proposals: alone, beside standard ones, and when something holds one back."""
+
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import literal, select
+
+from makers import conditions
+from makers.objecting import Objecting, newest
+from makers.proposals import OTHER, TEXT
+from makers.resolving import faults
+from makers.simplified import TEA, Batch
+from micro_projects.cycles.presets import build_pack
+from micro_projects.deliberation.council.convening.actions import due_motions
+from micro_projects.execution.funds import queries as funds
+from micro_projects.extensions import db
+from micro_projects.ops.doctor import examine
+from micro_projects.proposals import due_queries, hooks
+from micro_projects.voting.rounds import queries as rounds
+from micro_projects.web.transactions import begin_write
+
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
+
+
+@pytest.fixture
+def batch(app, clock, founded, inside):
+    return Batch(app, clock, founded)
+
+
+def advance_pair(batch, second, pack):
+    """Take the tea party and a second proposal as far as the notice D2."""
+    batch.begin(pack)
+    tea, other = batch.review(), batch.review(second, "resident02")
+    batch.close_window()
+    batch.clear_notice(other, "D1")
+    with begin_write() as now:
+        conditions.opine(batch.as_("officer"), other, other.estimate, now)
+    batch.meet_conditions(tea, other)
+    batch.carry_all()
+    return tea, other
+
+
+def select_small_beside_large(batch):
+    small, large = advance_pair(batch, OTHER, build_pack("standalone"))
+    assert newest(small, "D2").ends_at < newest(large, "D2").ends_at
+    batch.clear_notice(small, "D2")
+    batch.carry_all()
+    assert (small.state, large.state) == ("selected", "advanced")
+    return small, large
+
+
+@pytest.mark.each_database
+def test_a_mixed_batch_decides_its_small_proposals_first(batch, tmp_path):
+    small, large = select_small_beside_large(batch)
+    batch.clear_notice(small, "D3")
+    assert large.state == "advanced"
+    assert due_queries.is_counted(batch.cycle_id, True)
+    assert not due_queries.is_counted(batch.cycle_id)
+    batch.approve(small)
+    first, second = rounds.of_cycle(batch.cycle_id)
+    assert (first.simplified, first.budget) == (True, TEA.estimate)
+    assert (second.simplified, second.budget) == (False, batch.cycle.pack.round_budget() - TEA.estimate)
+    batch.carry_all()
+    batch.clear_notice(large, "D3")
+    batch.approve(large)
+    assert not hooks.unfinished(batch.cycle_id)
+    assert not db.session.scalar(select(due_queries.cycle_waits(literal(batch.cycle_id))))
+    assert faults(batch.council, "FT-LH/2026", tmp_path) == []
+    assert list(examine(batch.app)) == []
+
+
+def test_a_void_simplified_round_is_repeated_without_the_large_proposal(batch):
+    small, large = select_small_beside_large(batch)
+    users = Objecting(batch)
+    users.decides(users.takes_up(users.objects("resident20", newest(small, "D3"), small.code)), "procedure")
+    batch.council.tick()
+    assert [(one.state, one.simplified) for one in rounds.of_cycle(batch.cycle_id)] == [
+        ("void", True),
+        ("frozen", True),
+    ]
+    assert (small.state, large.state) == ("on_ballot", "advanced")
+    assert funds.balance(batch.cycle_id, "reserved") == TEA.estimate
+
+
+def test_an_objection_holds_its_proposal_but_not_the_called_session(batch):
+    tea, seats = advance_pair(batch, TEXT, build_pack())
+    council = batch.council
+    session = council.convene(days=20)
+    Objecting(batch).objects("resident20", newest(seats, "D2"), seats.code)
+    batch.clear_notice(tea, "D2")
+    assert rounds.of_cycle(batch.cycle_id) == []
+    batch.go_to(session.starts_at)
+    assert (tea.state, seats.state) == ("on_ballot", "deferred")
+    council.open()
+    council.open_item()
+    assert council.item().subject_id == tea.id
+
+
+def test_the_rules_can_ask_for_a_short_residents_vote(batch):
+    tea, _ = advance_pair(batch, TEXT, replace(build_pack(), simplified_resolve_by="residents"))
+    assert due_motions(tea.place_id, batch.now) == []
+    batch.clear_notice(tea, "D2")
+    batch.pass_days(1)
+    (vote,) = rounds.of_cycle(batch.cycle_id)
+    assert (vote.state, vote.resolve_by, (vote.closes_at - vote.opens_at).days) == ("open", "residents", 3)

@@ -1,0 +1,74 @@
+"""A cycle with the simplified procedure, played through real actions."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+from makers import conditions
+from makers.council import Council
+from makers.objecting import newest
+from makers.proposals import TEXT, Story
+from makers.resolving import minuted
+from micro_projects.cycles import queries as cycles
+from micro_projects.deliberation.discussion.opinions.review_actions import Review, review_proposal
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.kernel.money import Money
+from micro_projects.proposals.screening.decision_actions import Ruling, decide
+from micro_projects.web.transactions import begin_write
+from support.kept import kept
+
+TEA = replace(TEXT, title="长者茶话会", kind="service", estimate=Money.yuan(6_000), location="活动室")
+
+
+class Batch(Story):
+    @property
+    def council(self):
+        return Council(self.app, self.clock, self.founded)
+
+    def go_to(self, at):
+        self.clock.move_to(max(at, self.now))
+        self.council.tick()
+
+    @kept
+    def review(self, words=TEA, who="resident01", **findings):
+        proposal = self.seconded(words, who)
+        with begin_write() as now:
+            review_proposal(self.as_("officer"), proposal, Review(True, "已询价。", **findings), now)
+        return proposal
+
+    @kept
+    def close_window(self):
+        self.go_to(cycles.phases(self.cycle_id)["proposing"].ends_at)
+
+    @kept
+    def clear_notice(self, proposal, kind):
+        """Wait until the notice releases the proposal. As nobody posts it on a board, it runs twice."""
+        for _ in range(3):
+            if notices.newest(proposal.id, kind)[1].released_at:
+                return
+            self.go_to(newest(proposal, kind).gate_unconfirmed_at + timedelta(minutes=1))
+        raise AssertionError(f"{kind} did not clear")
+
+    @kept
+    def meet_conditions(self, *proposals):
+        with begin_write() as now:
+            for one in proposals:
+                conditions.meet(self.as_("officer"), one, now)
+
+    @kept
+    def carry_all(self):
+        """Hold a session that carries every item."""
+        council = self.council
+        council.convene()
+        council.open(14)
+        for number in range(1, len(council.hall.items) + 1):
+            council.open_item(number)
+            council.call(number)
+            council.vote(number, yes=range(1, 15))
+            council.declare(number)
+        minuted(council)
+        council.tick()
+
+    def approve(self, proposal):
+        with begin_write() as now:
+            decide(self.as_("officer"), proposal, Ruling(True, "街办〔2026〕1号", now.date(), ""), now)
+        self.council.tick()
