@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, and_
+from sqlalchemy import ColumnElement, and_, select
 
 from micro_projects.community.journal.queries import moved_lately
 from micro_projects.community.journal.waiting import NOW, any_of
@@ -198,8 +198,12 @@ JOBS = (
         to_freeze,
         freeze,
         ahead=_roll,
-        among=any_of(freezing_queries.select_without_round(NOW + ANNOUNCED))
-        | any_of(freezing_queries.select_without_round(NOW, simplified=True)),
+        among=select(1)
+        .where(
+            any_of(freezing_queries.select_without_round(NOW + ANNOUNCED))
+            | any_of(freezing_queries.select_without_round(NOW, simplified=True))
+        )
+        .exists(),
     ),
     _job(
         "round.enrol",

@@ -41,12 +41,8 @@ class Batch(Story):
 
     @kept
     def clear_notice(self, proposal, kind):
-        """Wait until the notice releases the proposal. As nobody posts it on a board, it runs twice."""
-        for _ in range(3):
-            if notices.newest(proposal.id, kind)[1].released_at:
-                return
-            self.go_to(newest(proposal, kind).gate_unconfirmed_at + timedelta(minutes=1))
-        raise AssertionError(f"{kind} did not clear")
+        self.go_to(newest(proposal, kind).gate_unconfirmed_at + timedelta(minutes=1))
+        assert notices.newest(proposal.id, kind)[1].released_at
 
     @kept
     def meet_conditions(self, *proposals):

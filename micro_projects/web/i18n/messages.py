@@ -35,7 +35,6 @@ class Sentence:
 
 
 @unpacks_until("text_hash")
-@unpacks_until("until")
 class AgendaDue(NamedTuple):
     """An item awaiting a council motion: its subject, motion code, title and motion text."""
 

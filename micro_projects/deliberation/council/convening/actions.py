@@ -119,7 +119,7 @@ def convene(
     wanted = [r.topic_told for r in required] + [t for t in topics if t]
     too_early = [d.due.earliest for d in due if d.due.earliest and not d.is_ready_by(starts_at)]
     due = [d for d in due if d.is_ready_by(starts_at)]
-    require(due or wanted or not too_early, upcoming.BEFORE_NOTICE, earliest=min(too_early, default=None))
+    require(due or wanted or not too_early, upcoming.BEFORE_NOTICE, starts=min(too_early, default=None))
     require(due or wanted, refusals.EMPTY_AGENDA)
     session = _new_session(
         by,

@@ -59,7 +59,7 @@ def move(
         clears_at = upcoming.find_earliest_times(session.place_id)
         for item in items_of(session):
             earliest = clears_at.get((item.purpose, item.subject_id), starts_at)
-            require(earliest <= starts_at, upcoming.BEFORE_NOTICE, earliest=earliest)
+            require(earliest <= starts_at, upcoming.BEFORE_NOTICE, starts=earliest)
         committee_limits.require_runs(session, starts_at.astimezone(ZONE).date())
         apology_actions.drop(session)
     session.starts_at, session.venue, session.online = starts_at, venue, online

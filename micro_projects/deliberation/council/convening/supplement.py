@@ -60,7 +60,7 @@ def supplement(
     wanted = set(keys)
     due: list[DueMotion] = [d for d in due_motions(session.place_id, now) if d.key in wanted]
     for one in due:
-        require(one.is_ready_by(session.starts_at), upcoming.BEFORE_NOTICE, earliest=one.due.earliest)
+        require(one.is_ready_by(session.starts_at), upcoming.BEFORE_NOTICE, starts=one.due.earliest)
     require(due or topics, refusals.NOTHING_TO_ADD)
     last = max(i.number for i in items_of(session))
     items = add_items(session, due, topics, now, after=last)

@@ -21,7 +21,7 @@ from micro_projects.web.i18n.messages import AgendaDue
 BEFORE_NOTICE = Refusal(
     "session_before_notice",
     N_("开会时公示还没有生效，这些提案还不能表决。"),
-    N_("请把会议定在%(earliest)s或以后。"),
+    N_("请把会议定在%(starts)s或以后。"),
     422,
 )
 NOT_READY = Refusal(

@@ -15,6 +15,7 @@ from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening.actions import screen
+from micro_projects.web.access import permit
 
 PRICE_NEEDED = Refusal("price_needed", N_("核定价格要大于零。"), N_("按估算办的，请把价格留空。"), 422)
 LUMP_SUM = ("全部费用", "项")  # zh only
@@ -36,6 +37,7 @@ class Review:
 
 def review_proposal(by: Actor, proposal: Proposal, review: Review, now: datetime) -> None:
     """Screen a proposal and, if it passes, assess it."""
+    permit(by, "proposal.screen", proposal.place_id, proposal.path)
     screen(
         by,
         proposal,
