@@ -26,7 +26,6 @@ from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES, En
 from micro_projects.cycles.pack_groups import ENTRIES
 from micro_projects.cycles.pack_rules import Fault
 from micro_projects.cycles.pack_table import fault_words
-from micro_projects.cycles.presets import build_pack
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
@@ -225,7 +224,7 @@ def starting(year: int, today: date, pack: Pack | None = None) -> dict[str, Any]
     first = max(today + LEAD, date(year, 1, 1))
     days = [first + timedelta(days=n) for n in (0, 29, 44, 86, 120)]
     names = ("proposing_from", "proposing_to", "deliberating_from", "voting_from", "executing_from")
-    return {"year": year, **dict(zip(names, days, strict=True)), **dict(as_typed(pack or build_pack()))}
+    return {"year": year, **dict(zip(names, days, strict=True)), **dict(as_typed(pack or Pack()))}
 
 
 def as_typed(pack: Pack) -> Iterator[tuple[str, Any]]:

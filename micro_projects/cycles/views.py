@@ -53,7 +53,7 @@ def _begun(community: Place) -> PlanCycle:
     taken = {c.year for c in queries.of_place(community.id) if c.state != "dropped"}
     year = next(one for one in count((today + LEAD).year) if one not in taken)
     last = queries.find(community.code, year) or queries.before(community.id, year)
-    chosen = build_pack(community.preset, community.first_budget) if community.preset else None
+    chosen = build_pack(community.preset, community.first_budget) if community.preset else build_pack()
     return PlanCycle(data=starting(year, today, last.pack if last else chosen))
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import re
 from dataclasses import fields, replace
 from datetime import date
@@ -58,6 +59,8 @@ READ = re.compile(r"pack(?:_of\((?:[^()]|\([^()]*\))*\))?\.(\w+)|\"(\w+_days)\""
 def test_every_rule_is_read_where_it_is_kept() -> None:
     read = {"caps"} if "cycle.pack.cap(" in _code() else set()
     read |= {name for match in READ.findall(_code()) for name in match}
+    if re.search(r"\.for_procedure\(\w+\)\.notice_days", _code()):
+        read |= {"notice_days", *re.findall(r"self\.(\w+)", inspect.getsource(Pack.for_procedure))}
     assert set(RULES) <= read
 
 
