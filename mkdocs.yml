@@ -27,6 +27,7 @@ nav:
           - procedure/proposals.md
           - procedure/deliberation.md
           - procedure/voting.md
+          - procedure/simplified.md
           - procedure/execution.md
           - procedure/kinds.md
           - procedure/money.md
@@ -45,6 +46,7 @@ nav:
           - procedure/proposals.zh-CN.md
           - procedure/deliberation.zh-CN.md
           - procedure/voting.zh-CN.md
+          - procedure/simplified.zh-CN.md
           - procedure/execution.zh-CN.md
           - procedure/kinds.zh-CN.md
           - procedure/money.zh-CN.md

@@ -317,11 +317,30 @@ def read_file(
 
 
 @cli.command()
-def tour() -> None:
+@click.option(
+    "--simplified", is_flag=True, help="Play ten small proposals, counting days and staff submissions."
+)
+@click.option("--json", "as_json", is_flag=True, help="With --simplified: print only the results, as JSON.")
+def tour(simplified: bool = False, as_json: bool = False) -> None:
     """Simulate a full cycle over HTTP on a temporary copy, printing each step and its URL."""
+    if as_json and not simplified:
+        raise click.UsageError("--json needs --simplified")
+    import json
+    from dataclasses import asdict
+
+    from micro_projects.demo.simplified_tour import run_tour
     from micro_projects.demo.tour import tour as run
 
-    sys.exit(run(click.echo))
+    if not simplified:
+        sys.exit(run(click.echo))
+    result = run_tour((lambda _line: None) if as_json else click.echo)
+    if as_json:
+        click.echo(json.dumps(asdict(result), ensure_ascii=False, indent=2))
+    else:
+        click.echo(
+            "\n".join(f"{key}: {value}" for key, value in asdict(result).items() if key != "submissions")
+        )
+    sys.exit(0 if result.ok else 1)
 
 
 @cli.command()

@@ -46,15 +46,29 @@ class Stage:
         self.cast = cast
         self.stand: Say = lambda path: None
         """Called with a URL path at notable moments, so that a caller can snapshot the state."""
+        self.posts: list[tuple[str, str]] = []
+        """The login and URL path of every POST that was sent."""
         self._visitors: dict[str, Visitor] = {}
 
     def by(self, login: str) -> Visitor:
         """Return the signed-in simulated user for a demo login; an empty login gives an anonymous visitor."""
         login = self.cast.login(login)
         if login not in self._visitors:
-            visitor = Visitor(self.connect(), login)
+            visitor = self.create_visitor(login)
             self._visitors[login] = visitor.sign_in(self.password) if login else visitor
         return self._visitors[login]
+
+    def create_visitor(self, login: str) -> Visitor:
+        """Create a simulated user, not yet signed in, whose POSTs are recorded."""
+
+        def record(request: httpx.Request) -> None:
+            """Note a POST as it leaves the client."""
+            if request.method == "POST":
+                self.posts.append((login, request.url.path))
+
+        client = self.connect()
+        client.event_hooks["request"].append(record)
+        return Visitor(client, login)
 
     def step(self, rule: str, what: str, page: Page | str) -> None:
         """Print a demo progress line: the procedure rule number, the simulated time, what was done and the page's

@@ -50,7 +50,7 @@ def tour(say: Say) -> int:
     return 1 if findings else 0
 
 
-def open_stage(folder: Path, say: Say, database_url: str = ""):  # type: ignore[no-untyped-def]
+def open_stage(folder: Path, say: Say, database_url: str = "", start: datetime = START):  # type: ignore[no-untyped-def]
     """Set up a demo application in `folder` and serve it on a free local port.
 
     Return the server and the `Stage` through which demo scripts act.
@@ -62,7 +62,7 @@ def open_stage(folder: Path, say: Say, database_url: str = ""):  # type: ignore[
     environment = {"MICRO_PROJECTS_HOME": str(folder), "MICRO_PROJECTS_DEMO": "1"}
     if database_url:
         environment["MICRO_PROJECTS_DATABASE_URL"] = database_url
-    clock = ManualClock(START)
+    clock = ManualClock(start)
     app = create_app(from_environment(environment), clock)
     password = hash_password(PASSWORD)
     with app.app_context():

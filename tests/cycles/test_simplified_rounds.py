@@ -7,14 +7,19 @@ from sqlalchemy import literal, select
 
 from makers import conditions
 from makers.objecting import Objecting, newest
+from makers.projects import Works
 from makers.proposals import OTHER, TEXT
 from makers.resolving import faults
 from makers.simplified import TEA, Batch
+from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.presets import build_pack
 from micro_projects.cycles.queries import phases
 from micro_projects.deliberation.council.convening.actions import due_motions
+from micro_projects.execution.contracts import variation_actions as variations
 from micro_projects.execution.funds import queries as funds
+from micro_projects.execution.milestones.models import Milestone
 from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
 from micro_projects.ops.doctor import examine
 from micro_projects.proposals import due_queries, hooks
 from micro_projects.voting.rounds import queries as rounds
@@ -107,3 +112,23 @@ def test_the_rules_can_ask_for_a_short_residents_vote(batch):
     batch.pass_days(1)
     (vote,) = rounds.of_cycle(batch.cycle_id)
     assert (vote.state, vote.resolve_by, (vote.closes_at - vote.opens_at).days) == ("open", "residents", 3)
+
+
+@pytest.mark.parametrize(("yuan", "simplified"), [(1_000, True), (1_001, False)])
+def test_a_variation_beyond_the_limit_changes_the_procedure(
+    app, clock, founded, inside, client, yuan, simplified
+):
+    works = Works(app, clock, founded).begin(Pack(procedure="simplified")).born(Money.yuan(20_000))
+    with begin_write():
+        works.project.simplified = True  # the maker skips screening
+    works.registered(1, 2, 3).procuring().quoted(contractor1=19_000).opened().awarded().contracted(
+        amount=19_000
+    ).executing()
+    milestone = db.session.scalars(select(Milestone)).first()
+    with begin_write() as now:
+        variations.propose_variation(
+            works.as_("worker1"), works.project, milestone, Money.yuan(yuan), 0, False, "加一张", now
+        )
+        variations.confirm_variation(works.as_("officer"), works.project, now)
+    assert works.project.simplified == simplified
+    assert ("一般程序" in client.get(f"/projects/{works.code}").text) != simplified

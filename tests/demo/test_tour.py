@@ -1,5 +1,6 @@
 """`make tour` as somebody new runs it."""
 
+import json
 import subprocess
 import sys
 from pathlib import Path
@@ -17,3 +18,25 @@ def test_it_plays_a_cycle_to_the_retention_and_succeeds():
     assert done.returncode == 0, done.stdout[-2000:] + done.stderr[-2000:]
     assert "退还质保金" in done.stdout
     assert "doctor: 0 findings" in done.stdout
+
+
+@pytest.mark.slow
+def test_the_simplified_tour_meets_its_targets():
+    command = [
+        sys.executable,
+        "-c",
+        "from micro_projects.cli.main import cli; cli()",
+        "tour",
+        "--simplified",
+        "--json",
+    ]
+    done = subprocess.run(command, cwd=Path(__file__).parents[2], capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout[-2000:] + done.stderr[-2000:]
+    result = json.loads(done.stdout)
+    assert (result["approved"], result["doctor_findings"], result["verify_findings"]) == (10, [], [])
+    assert result["days_to_approval"] <= 25
+    assert result["staff_submissions_to_approval"] <= 35
+    assert result["staff_submissions_to_settlement"] <= 12
+    assert (
+        result["submissions"]["to_approval"]["officer /bulk/FT-LH-2026/approval"] == 2
+    )  # form and confirmation

@@ -10,6 +10,7 @@ from micro_projects.community.people.rules import ROLES
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.pack_entry import WORKING_DAYS
 from micro_projects.cycles.pack_groups import ENTRIES
+from micro_projects.cycles.presets import build_pack
 from support.code import ROOT
 
 pytestmark = pytest.mark.parametrize("suffix", [".md", ".zh-CN.md"])
@@ -36,7 +37,7 @@ def test_documented_defaults_equal_the_default_pack(suffix):
         else:
             documented[rule] = parse_default(cell)
         assert bool(re.search("working day|工作日", cell)) == (ENTRIES[rule].unit == WORKING_DAYS), rule
-    assert documented == asdict(Pack())
+    assert documented == asdict(build_pack())
 
 
 def test_every_step_is_defined_once(suffix):

@@ -1,0 +1,125 @@
+"""Demo steps for a batch of small proposals under the simplified procedure, with meetings held on paper."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+
+from micro_projects.demo import proposing
+from micro_projects.demo.pictures import picture
+from micro_projects.demo.small_ideas import SMALL_IDEAS, VENUE
+from micro_projects.demo.stage import Stage
+from micro_projects.disclosure.log import queries as notices
+from micro_projects.kernel.clock import midnight
+from micro_projects.web.formatting import ZONE
+
+START = datetime.fromisoformat("2026-06-22T09:00+08:00")
+"""A Monday followed by three months without public holidays."""
+CUT_OFF = date(2026, 7, 17)
+"""The last day for proposals. It is a Friday, so the batch begins by losing a weekend."""
+_MINUTE = "%Y-%m-%dT%H:%M"
+
+
+class SmallBatch:
+    """A new community's first batch, under the rules that the planning form offers. The stage begins at `START`."""
+
+    def __init__(self, stage: Stage) -> None:
+        """Prepare the script for the community of `stage`."""
+        self.stage = stage
+        self.place = stage.cast.code
+        self.code = f"{self.place}-{START.year}"
+        self.base = f"/c/{self.place}/{START.year}"
+        self.proposals: list[str] = []
+
+    def open_year(self) -> None:
+        """Adopt and disclose the year's rules (C1)."""
+        stage, moderator = self.stage, self.stage.by("moderator")
+        plan = moderator.submit(f"/c/{self.place}/cycles/new", proposing_to=CUT_OFF.isoformat(), preview="1")
+        moderator.send(plan, confirm="1")
+        starts_at = START + timedelta(days=3, hours=6)
+        self._record_meeting(self._call_session(starts_at), starts_at)
+        stage.step("C1", "启动年度工作，实施细则公示", stage.by("officer").submit(f"{self.base}/open"))
+        proposing.see_through(stage, f"{self.code}-C1")
+
+    def collect_proposals(self) -> None:
+        """Have ten residents propose and five neighbours support each, then advance to the Monday after the cut-off."""
+        stage, last_morning = self.stage, midnight(CUT_OFF, ZONE) + timedelta(hours=9)
+        stage.go(last_morning)
+        for number, idea in enumerate(SMALL_IDEAS, 1):
+            code = proposing.propose(stage, self.base, f"resident{number:02d}", idea)
+            proposing.second(stage, code, [f"resident{n}" for n in range(11, 16)])
+            self.proposals.append(code)
+        stage.go(last_morning + timedelta(days=3))
+
+    def decide(self) -> None:
+        """Take the proposals through screening, both sessions and the three notices to approval (P4–P14)."""
+        stage, officer = self.stage, self.stage.by("officer")
+        prices = {f"{self.proposals[1]}-price": "4500"}
+        page = officer.submit(f"/bulk/{self.code}/screening", "/screening", None, **prices)
+        stage.step("P4", "一张表登记初审、可行性和价格", page)
+        stage.step("P8", "提议公开生效，议事会商议", self._meet_after("D1"))
+        self._record_conditions()
+        stage.step("P12", "商议公开生效，议事会记名表决", self._meet_after("D2"))
+        stage.step("P13", "决议公开生效", proposing.see_through(stage, f"{self.code}-D3"))
+        stage.to_hour(15)
+        page = officer.submit(
+            f"/bulk/{self.code}/approval", meeting_number="街办纪〔2026〕21号", meeting_on=self._today()
+        )
+        stage.step("P14", "一张表审定立项", page)
+
+    def _meet_after(self, kind: str) -> str:
+        """Call a session while a notice runs, hold it on the afternoon the notice clears, and return its URL."""
+        stage, notice = self.stage, f"{self.code}-{kind}"
+        stage.go(stage.clock.at + timedelta(minutes=5))
+        with stage.app.app_context():
+            clears_at = notices.notice(notice).gate_confirmed_at
+        assert clears_at is not None
+        starts_at = (clears_at + timedelta(hours=3)).astimezone(ZONE)
+        session = self._call_session(starts_at)
+        proposing.see_through(stage, notice)
+        self._record_meeting(session, starts_at)
+        return session
+
+    def _call_session(self, starts_at: datetime) -> str:
+        """Convene the council and return the session's URL."""
+        moderator = self.stage.by("moderator")
+        return moderator.submit(
+            f"/c/{self.place}/sessions/new", starts_at=starts_at.strftime(_MINUTE), venue=VENUE
+        ).path
+
+    def _record_meeting(self, session: str, starts_at: datetime) -> None:
+        """Enter a meeting after it has ended, and have a second attendee confirm the record."""
+        stage, moderator, ends_at = self.stage, self.stage.by("moderator"), starts_at + timedelta(hours=1)
+        stage.go(ends_at + timedelta(minutes=30))
+        page = moderator.get(f"{session}/paper")
+        members = page.form("/paper").choices["present"]
+        moderator.send(
+            page,
+            "/paper",
+            {"scan": ("record.jpg", picture(session, 0), "image/jpeg")},
+            started_at=starts_at.strftime(_MINUTE),
+            ended_at=ends_at.strftime(_MINUTE),
+            present=members[:18],
+        )
+        stage.by("council01").submit(f"{session}/paper/review", "/paper/confirm")
+        stage.go(stage.clock.at + timedelta(minutes=5))
+
+    def _record_conditions(self) -> None:
+        """Record one risk assessment and the venue's consent for all proposals (P10)."""
+        fields = {
+            "risk-who": "社区工作站",
+            "consent-party": "public",
+            "consent-who": VENUE,
+            "consent-signed_by": "王主任",
+            "consent-signed_on": self._today(),
+        }
+        for code in self.proposals:
+            fields |= {f"{code}-consent": "signed", f"{code}-site": VENUE}
+        files = {"consent-document": ("consent.jpg", picture(self.code, 1), "image/jpeg")}
+        page = self.stage.by("worker1").submit(
+            f"/bulk/{self.code}/conditions", "/conditions", files, **fields
+        )
+        self.stage.step("P10", "一张表登记表决条件", page)
+
+    def _today(self) -> str:
+        """Return the simulated local date as a form value."""
+        return self.stage.clock.at.astimezone(ZONE).date().isoformat()

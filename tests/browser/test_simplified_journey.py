@@ -1,0 +1,92 @@
+"""The journey of `tour --simplified`, with every form filled in and submitted in a real browser."""
+
+from urllib.parse import urlsplit
+
+import pytest
+
+from micro_projects.demo.simplified_tour import play_journey
+from micro_projects.demo.small_batch import START
+from micro_projects.demo.tour import open_stage
+from micro_projects.demo.visitor import Page, Visitor
+from micro_projects.web.preview import SEEN
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+
+class BrowserVisitor(Visitor):
+    """A user who types and clicks. All share one tab, and each keeps their own cookies."""
+
+    def __init__(self, client, name, tab, posts):
+        super().__init__(client, name)
+        self.tab, self.posts, self.cookies = tab, posts, []
+
+    def get(self, path):
+        self.tab.context.clear_cookies()
+        self.tab.context.add_cookies(self.cookies)
+        return self.read(self.tab.goto(str(self.client.base_url.join(path))))
+
+    def send(self, page, action="", files=None, **fields):
+        wanted = page.form(action, frozenset(fields) | frozenset(files or ()))
+        form = self.tab.locator("form").nth(page.forms.index(wanted))
+        button = form.locator("button[type=submit]:visible").first
+        for name, value in fields.items():
+            control = form.locator(f'[name="{name}"]')
+            if control.first.get_attribute("type") == "submit":
+                button = control.first
+            else:
+                fill(control, value)
+        for name, (filename, content, media_type) in (files or {}).items():
+            form.locator(f'[name="{name}"]').set_input_files(
+                {"name": filename, "mimeType": media_type, "buffer": content}
+            )
+        page = self.click(button)
+        confirm = self.tab.locator(f'form:has([name="{SEEN}"]) button[type=submit]')
+        return self.click(confirm.first) if confirm.count() else page
+
+    def click(self, button):
+        def record(request):
+            if request.method == "POST":
+                self.posts.append((self.name, urlsplit(request.url).path))
+
+        self.tab.on("request", record)
+        with self.tab.expect_navigation() as navigation:
+            button.click()
+        self.tab.remove_listener("request", record)
+        return self.read(navigation.value)
+
+    def read(self, response):
+        self.cookies = self.tab.context.cookies()
+        page = Page(self.tab.url, response.status, self.tab.content())
+        assert response.ok, page.text
+        return page
+
+
+def fill(control, value):
+    folded = control.first.locator("xpath=ancestor::details[not(@open)]/summary")
+    while folded.count():
+        folded.first.click()
+    kind = control.first.evaluate("element => element.type")
+    if kind in ("checkbox", "radio"):
+        for one in value if isinstance(value, list) else [value]:
+            control.and_(control.page.locator(f'[value="{one}"]')).check()
+    elif kind == "select-one":
+        control.select_option(value)
+    else:
+        control.fill(value)
+
+
+def test_ten_small_proposals_are_approved_and_the_tea_party_is_settled(page, tmp_path):
+    errors = []
+    page.on("pageerror", lambda error: errors.append(error))
+    server, stage = open_stage(tmp_path, print, start=START)
+    stage.create_visitor = lambda login: BrowserVisitor(stage.connect(), login, page, stage.posts)
+    try:
+        result = play_journey(stage, tmp_path)
+    finally:
+        stage.close()
+        server.shutdown()
+    assert result.ok, result
+    assert errors == []
+    assert result.days_to_approval <= 25
+    assert 0 < result.staff_submissions_to_approval <= 35
+    assert 0 < result.staff_submissions_to_settlement <= 12
