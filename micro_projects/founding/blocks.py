@@ -91,7 +91,10 @@ def classify(at: Headings) -> str:
     keys = at.places.keys()
     if "name" in keys and (is_about_council(at) or ("seat" in keys and "role" not in keys)):
         return "members"
-    if "role" in keys and not keys.isdisjoint(("name", "area")):
+    has_people = "name" in keys or (
+        "warden" not in keys and not keys.isdisjoint(("area", "national_id", "phone"))
+    )
+    if "role" in keys and has_people:
         return "staff"
     if "name" in keys:
         return "places" if {"subdistrict", "community"} <= keys else ""

@@ -147,7 +147,9 @@ class _Context:
         role, title = self._find_role(cells), cells.get("role", "")
         if "place" in cells and not areas and (cells["place"] or "place" in self.repeats):
             cells["place"] = self.place = self.place if cells["place"] in _DITTO else cells["place"]
-        if not cells.get("place") or areas or role == "council_member":
+        # On a list of members, a workplace that is no community is their employer.
+        employer = self.kind == "members" and "community" not in words.split_path(cells.get("place", ""))
+        if not cells.get("place") or areas or employer:
             areas = self._inherit(cells, role) | areas
         cells |= dict.fromkeys(AREAS, "") | areas
         if not any(cells.get(key) for key in ("term", "from", "until")):

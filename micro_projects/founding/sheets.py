@@ -162,6 +162,7 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
             left_out.append(Remark(sheet, 0, OF_PEOPLE))
         elif kind != "places" and at.places.keys().isdisjoint(("name", "area")):
             faults.append(Remark(sheet, 0, NO_NAMES))
+            continue
         for name, line in lines.read_lines(at, table, kind, sections):
             found[name].append(line)
         left_out += [Remark(sheet, 0, note.why, note.facts) for note in table.notes]

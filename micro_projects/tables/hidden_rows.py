@@ -45,6 +45,8 @@ def _inside(body: bytes, tag: bytes) -> bytes:
 
 def find_struck_styles(styles: bytes) -> set[bytes]:
     """Return the numbers of an XLSX file's cell styles whose font is struck through."""
+    if not _STRIKE.search(styles):
+        return set()
     fonts = _split(_inside(styles, b"fonts"), b"font")
     struck = {b"%d" % n for n, (_, font) in enumerate(fonts) if _STRIKE.search(font)}
     formats = _split(_inside(styles, b"cellXfs"), b"xf")

@@ -174,7 +174,7 @@ class TestPages:
         rows = staff()
         rows[2][4] = "科长"
         rows[5][5] = "桃源社区"
-        page = self.bring(client, workbook({"工作人员": rows}))
+        page = self.bring(client, workbook({"辖区": PLACES, "工作人员": rows}))
         assert "“工作人员”第 3 行" in page
         assert "“工作人员”第 6 行" in page
         assert 'name="term"' not in page

@@ -78,10 +78,8 @@ _DAY_WITHIN = re.compile(r"(20\d{2})[-/.年]?(\d{1,2})[-/.月]?(\d{1,2})")  # zh
 _SCIENTIFIC = re.compile(r"\d(?:\.\d+)?E\+?\d+", re.IGNORECASE)
 _BELOW = re.compile(r"¥?-(\d[\d,.]*)|¥?\(¥?(\d[\d,.]*)\)|¥?(\d[\d,.]*)-")
 _SUMS = ("out", "in", "amount", "balance")
-_OUT, _IN = (
-    ("转出", "汇出", "取出", "取款", "减少", *"借支付出往D-"),
-    ("转入", "存入", "汇入", "存款", "增加", *"贷收入进来C+"),
-)  # zh only
+_OUT = ("转出", "汇出", "取出", "取款", "减少", *"借支付出往D-")  # zh only
+_IN = ("转入", "存入", "汇入", "存款", "增加", *"贷收入进来C+")  # zh only
 _MARK = re.compile(
     "([借贷][方记]?|[收支付]款?|[收转存]入|[支转付]出|支取|[出入进][账帐]?|[DC]R?|DEBIT|CREDIT|[+-])?"  # zh only
 )

@@ -16,7 +16,7 @@ ACCOUNT = re.compile(
 )
 _CURRENCY = re.compile(
     r"(?:[币幣]\s*[种别種別]|货\s*币|currency|ccy)(?:\W{0,2}(?:currency|钞汇)[)\]]?)?"  # zh only
-    r" ?[:\t][\s:\[【]*([^\s,;\]】]+)",
+    r" ?[:\t][\s:\[【]*([^\s,;\]】]+)",  # zh only
     re.IGNORECASE,
 )
 _FOREIGN = re.compile(
