@@ -10,6 +10,7 @@ from micro_projects.demo.small_ideas import SMALL_IDEAS, VENUE
 from micro_projects.demo.stage import Stage
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.clock import midnight
+from micro_projects.proposals.conditions.rules import ASPECTS
 from micro_projects.web.formatting import ZONE
 
 START = datetime.fromisoformat("2026-06-22T09:00+08:00")
@@ -104,20 +105,9 @@ class SmallBatch:
         stage.go(stage.clock.at + timedelta(minutes=5))
 
     def _record_conditions(self) -> None:
-        """Record one risk assessment and the venue's consent for all proposals (P10)."""
-        fields = {
-            "risk-who": "社区工作站",
-            "consent-party": "public",
-            "consent-who": VENUE,
-            "consent-signed_by": "王主任",
-            "consent-signed_on": self._today(),
-        }
-        for code in self.proposals:
-            fields |= {f"{code}-consent": "signed", f"{code}-site": VENUE}
-        files = {"consent-document": ("consent.jpg", picture(self.code, 1), "image/jpeg")}
-        page = self.stage.by("worker1").submit(
-            f"/bulk/{self.code}/conditions", "/conditions", files, **fields
-        )
+        """Record one risk assessment for all proposals; consent and maintenance do not apply to them (P10)."""
+        risk = {"risk-who": "社区工作站", **{f"risk-{aspect}-likelihood": "0" for aspect in ASPECTS}}
+        page = self.stage.by("worker1").submit(f"/bulk/{self.code}/conditions", "/conditions", None, **risk)
         self.stage.step("P10", "一张表登记表决条件", page)
 
     def _today(self) -> str:
