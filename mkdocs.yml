@@ -128,6 +128,7 @@ nav:
       - reference/glossary.md
       - reference/cli.md
       - reference/compatibility.md
+      - reference/reports.md
       - reference/open-data.md
       - reference/round-files.md
       - reference/log-format.md

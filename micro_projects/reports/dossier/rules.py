@@ -34,7 +34,7 @@ CHAPTERS = {
     "procurement": Chapter(
         N_("采购"),
         "contracted",
-        ("notice.E1", "project.purchase"),
+        ("notice.E1", "project.receipts"),
         ("project.invite", "project.opened", "project.award", "project.quotation"),
     ),
     "contract": Chapter(N_("合同"), "contracted", ("money.contract",), ("notice.E6", "project.variation")),
@@ -44,6 +44,8 @@ CHAPTERS = {
         also=(
             "notice.E2",
             "project.start",
+            "project.date_announced",
+            "project.delivered",
             "project.milestone",
             "project.suspend",
             "project.resume",
