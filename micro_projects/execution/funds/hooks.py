@@ -48,7 +48,7 @@ def round_voiding(round_: Any, by: Actor, now: datetime) -> None:
 def round_voided(round_: Any, by: Actor, now: datetime) -> None:
     """Return a voided round's budget to the pool (P12)."""
     # After a late objection, the reserved money may already belong to the other procedure's round.
-    if rounds.of_cycle(round_.subject.cycle_id)[-1].id == round_.id:
+    if not any(other.id > round_.id for other in rounds.of_cycle(round_.subject.cycle_id)):
         actions.release_voided(by, round_.subject, now)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -70,6 +71,7 @@ class TestCarryOver:
     QUARTER = Money.yuan(500_000)
 
     def test_the_years_end_says_so(self, carrying: int, clock: ManualClock, client: Client) -> None:
+        clock.forward(timedelta(days=365))
         with begin_write() as now:
             standing.cycle_ended(cycles.by_id(carrying), CLOCK_ACTOR, now)
         assert "按实施细则的比例结转下年" in client.get("/log/QH/entries").text

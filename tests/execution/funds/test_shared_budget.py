@@ -130,7 +130,7 @@ def test_reserves_belong_to_the_year(first):
     assert hooks.urgent_available(second.cycle_id) == Money.yuan(5_000)
     project = second.born().project
     with begin_write() as now:
-        facts = {"council": False, "days": 0, "fen": 3_000_00, "number": 1, "scope": "加一张座椅"}
+        facts = {"council": False, "days": 0, "fen": 3_000_00, "number": 1, "scope": False}
         project_actions.add(
             CLOCK_ACTOR, project.subject, Money.yuan(3_000), build_message("批次"), facts, now
         )
@@ -204,7 +204,7 @@ def test_two_batches_spend_the_whole_budget_and_every_record_agrees(first, tmp_p
         assert report["findings"] == [], scope
         assert "cannot be compared" not in str(report), scope
 
-    # Every page of the second batch opens, and stays within it.
+    # Every page of the second batch opens, and links to the first only to switch batches.
     browser = Visits(first.app, first.clock).browser("moderator")
     paths = [f"/{kind}/{both[1].code}" for kind in ("proposals", "projects")] + ["/rounds/FT-LH-2026B2-R1"]
     for rule in first.app.url_map.iter_rules():
@@ -213,7 +213,8 @@ def test_two_batches_spend_the_whole_budget_and_every_record_agrees(first, tmp_p
     for path in paths:
         page = browser.get(path)
         assert page.status_code in (200, 303, 403), path
-        assert not re.findall(rb'"/c/FT-LH/2026/(?!batches|indicators)[^"]*', page.data), path
+        links = set(re.findall(rb'"(/c/FT-LH/2026/(?!batches|indicators)[^"]*)', page.data))
+        assert links <= {path.replace("B2", "").encode()}, path
     assert "（第2批）提议公开" in browser.get("/notices/FT-LH-2026B2-D1").text
     assert browser.get("/open-data/FT-LH/2026B2/ledger.json").json["batch"] == 2
     for path in ("/open-data", "/open-data/catalog.jsonld", "/c/FT-LH", "/c/FT-LH/2026/batches"):

@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import select
 
+from makers.batches import close_year
 from makers.objecting import Objecting
 from makers.visits import Visits
 from micro_projects.community.delivery.models import Announcement
@@ -121,6 +122,7 @@ def test_the_year_closes_when_no_round_follows_and_the_refusal_stands(year: Stor
     assert (year.round.state, year.cycle.state, held(year, "reserved")) == ("void", "open", [60_000])
     year.to(decision_actions.ask_until(proposals.by_code(code)))
     year.pass_days(2)
+    close_year(year)
     assert (year.cycle.state, held(year, "pool", "reserved")) == ("ended", [0, 0])
 
 
@@ -145,6 +147,7 @@ def test_and_when_a_second_round_is_voided_before_its_notice_let_anything_go(yea
     assert (year.cycle.state, held(year, "reserved")) == ("open", [85_000])
     ruled(year, a, False)
     year.pass_days(2)
+    close_year(year)
     assert (year.cycle.state, held(year, "pool", "reserved")) == ("ended", [0, 0])
 
 
