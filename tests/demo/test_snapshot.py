@@ -13,8 +13,8 @@ from flask import Flask
 
 from micro_projects.app import TICK_MARK, create_app
 from micro_projects.cli.main import cli
-from micro_projects.demo import carrying_out, filling, guide, positions, stations
-from micro_projects.demo.casting import LIANHUA
+from micro_projects.demo import batches, carrying_out, filling, guide, positions, stations
+from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN
 from micro_projects.demo.stage import Stage
 from micro_projects.disclosure.periods import uptime_actions
 from micro_projects.disclosure.signing.signer import sign_due
@@ -65,6 +65,12 @@ def test_every_community_has_something_to_do(app: Flask) -> None:
     work = carrying_out.recalled(stage, stations.again(stage, 2025).in_state("approved")[0])
     assert work.contract == work.advance + work.parts[0] + work.parts[1]
     assert work.payments
+
+
+def test_it_shows_a_second_batch_and_the_project_pool(app: Flask) -> None:
+    client = app.test_client()
+    assert batches.SECOND_BATCH[0].title in client.get(f"/c/{GUIYUAN.code}/2026B2/proposals").text, RENEW
+    assert batches.WAITING[0].title in client.get(f"/c/{MEILIN.code}/pool").text, RENEW
 
 
 def token(html: str) -> dict[str, str]:

@@ -100,16 +100,14 @@ def test_a_correction_that_comes_too_late_is_not_lost(story: Story, client: Clie
     assert client.get(at).status_code == 409
 
 
-def test_nobody_writes_what_can_no_longer_be_submitted(story: Story, client: Client) -> None:
+def test_after_the_cut_off_the_form_names_the_next_batch(story: Story, client: Client) -> None:
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
     new = "/c/FT-LH/2026/proposals/new"
     assert client.get(new).status_code == 200
     over = cycles.phases(story.cycle_id)["proposing"].ends_at
     assert over is not None
     story.clock.move_to(over)
-    refused = client.get(new)
-    assert refused.status_code == 409
-    assert "提案征集已经结束" in refused.text
+    assert "预计由2026年第2批办理" in client.get(new).text
 
 
 def test_what_a_signature_is_needed_for_is_printed(story: Story, client: Client) -> None:
@@ -149,7 +147,7 @@ def test_whose_draft_ended_hears_of_it_and_goes_on_next_year(story: Story, clien
     code = saved.code
     over = cycles.phases(story.cycle_id)["proposing"].ends_at
     assert over is not None
-    story.clock.move_to(over)
+    story.clock.move_to(over + timedelta(days=30))
     tick(story.app)
     db.session.rollback()
     assert (
@@ -158,7 +156,7 @@ def test_whose_draft_ended_hears_of_it_and_goes_on_next_year(story: Story, clien
     )
     assert client.get(f"/proposals/{code}").status_code == 404, "only its author reads it"
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
-    assert "继续填写" not in client.get(f"/proposals/{code}").text
+    assert f"/c/FT-LH/2026/proposals/new?again={code}" in client.get(f"/proposals/{code}").text
     opened(story.founded, story.now, year=2027)
     story.clock.forward(timedelta(days=14))
     page = client.get(f"/proposals/{code}").text
