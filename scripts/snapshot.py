@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import io
 import sys
 import tempfile
 from datetime import datetime
@@ -25,11 +26,32 @@ PRESENT = datetime.fromisoformat("2026-05-18T09:00+08:00")
 """A spring day, so that the whole demo falls in years whose holidays are known."""
 
 
+def decompress_pdf(pdf: bytes) -> bytes:
+    """Return the same document with uncompressed streams.
+
+    Every notice embeds much the same glyphs. Uncompressed, the archive stores them once instead of a hundred times.
+    """
+    from pypdf import PdfReader, PdfWriter  # installed by `make setup-test`
+    from pypdf.generic import EncodedStreamObject, StreamObject
+
+    reader = PdfReader(io.BytesIO(pdf))
+    for number in reader.xref[0]:
+        stream = reader.get_object(number)
+        if isinstance(stream, EncodedStreamObject) and stream.get("/Filter") == "/FlateDecode":
+            StreamObject.set_data(stream, stream.get_data())
+            del stream["/Filter"]
+    writer, out = PdfWriter(clone_from=reader), io.BytesIO()
+    writer.pdf_header = reader.pdf_header
+    writer.write(out)
+    return out.getvalue()
+
+
 def play() -> None:
     """Simulate the demo in a temporary folder and replace the snapshot with the result."""
     with tempfile.TemporaryDirectory(prefix="micro-projects-demo-") as folder:
         home = Path(folder)
         app = create_app(from_environment({"MICRO_PROJECTS_HOME": folder, "MICRO_PROJECTS_DEMO": "1"}))
+        app.config["REWRITE_NOTICE_PDF"] = decompress_pdf
         clock = app.extensions["clock"]
         assert isinstance(clock, KeptClock)
         clock.set(PRESENT)

@@ -54,4 +54,5 @@ LIANHUA = Cast(
 )
 GUIYUAN = Cast("FT-GY", "桂园社区", "Guiyuan Community", "桂园街 5 号", "0000-2345678", "gy-", "DEMO2", 800)
 MEILIN = Cast("FT-ML", "梅林社区", "Meilin Community", "梅林巷 11 号", "0000-3456789", "ml-", "DEMO3", 1200)
-EVERY = (LIANHUA, GUIYUAN, MEILIN)
+ZHUYUAN = Cast("FT-ZY", "竹园社区", "Zhuyuan Community", "竹园路 2 号", "0000-4567890", "zy-", "DEMO4", 1600)
+EVERY = (LIANHUA, GUIYUAN, MEILIN, ZHUYUAN)

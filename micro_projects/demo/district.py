@@ -1,4 +1,4 @@
-"""The demo district: three communities, one proposing, one in council session and one voting."""
+"""The demo district: four communities, which are proposing, giving notice, in council session and voting."""
 
 from __future__ import annotations
 
@@ -6,9 +6,9 @@ from datetime import datetime, timedelta
 
 from micro_projects.community.people.actions import hash_password
 from micro_projects.demo import batches, listing, neighbours, resolving, side_by_side, stations
-from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN, Cast
+from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN, ZHUYUAN, Cast
 from micro_projects.demo.founding import found, found_another
-from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS
+from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS, ZHUYUAN_IDEAS
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import Year
 from micro_projects.web.formatting import ZONE
@@ -16,7 +16,12 @@ from micro_projects.web.transactions import begin_write
 
 BEFORE = timedelta(days=400)
 """How long before the present the district is founded."""
-BEGAN = {LIANHUA: timedelta(days=33), MEILIN: timedelta(days=55), GUIYUAN: timedelta(days=80)}
+BEGAN = {
+    LIANHUA: timedelta(days=33),
+    MEILIN: timedelta(days=55),
+    GUIYUAN: timedelta(days=80),
+    ZHUYUAN: timedelta(days=38),
+}
 """How long ago each community's cycle was planned, so that it is at its stage now."""
 VOTED = 20
 """Residents of Guiyuan who have voted already."""
@@ -33,16 +38,14 @@ def play_last_year(stage: Stage, present: datetime) -> None:
     password = hash_password(stage.password)
     with stage.app.app_context(), begin_write() as at:
         found(at, password)
-        for one in (GUIYUAN, MEILIN):
+        for one in (GUIYUAN, MEILIN, ZHUYUAN):
             found_another(one, at, password)
     Year(stage, _began(LIANHUA, present).year - 1).play()
 
 
 def play_this_year(stage: Stage, present: datetime) -> None:
-    """Simulate the current cycles of the three demo communities in parallel, leaving one collecting proposals, one
-    in a council session and one voting.
-    """
-    stories = ((LIANHUA, _proposing), (MEILIN, _sitting), (GUIYUAN, _voting))
+    """Simulate the current cycles of the demo communities in parallel, leaving each at a different stage."""
+    stories = ((LIANHUA, _proposing), (MEILIN, _sitting), (GUIYUAN, _voting), (ZHUYUAN, _give_notice))
     side_by_side.play(stage, [(cast, _began(cast, present), story) for cast, story in stories])
 
 
@@ -64,6 +67,14 @@ def _proposing(stage: Stage) -> None:
     listing.publish(stage)
     Year(stage, stage.clock.at.astimezone(ZONE).year).play_proposing()
     neighbours.wonder(stage)
+
+
+def _give_notice(stage: Stage) -> None:
+    """Demo step: simulate a community up to a notice of proposals that is open to objection."""
+    year = Year(stage, stage.clock.at.astimezone(ZONE).year)
+    year.open_cycle()
+    year.propose(ZHUYUAN_IDEAS)
+    stations.to_proposals_notice(year)
 
 
 def _sitting(stage: Stage) -> None:

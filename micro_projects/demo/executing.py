@@ -10,7 +10,7 @@ from itertools import cycle
 from micro_projects.community.people.models import Account
 from micro_projects.compat.signatures import accept_single_claim
 from micro_projects.demo import meeting, proposing
-from micro_projects.demo.pictures import picture
+from micro_projects.demo.pictures import illustrate
 from micro_projects.demo.stage import Stage
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.firms.models import Contractor
@@ -247,7 +247,9 @@ def milestone(stage: Stage, work: Work, number: int) -> None:
     path = f"/projects/{work.code}/milestones/{number}"
     stage.by(work.contractor).submit(
         f"{path}/files",
-        files={"file": ("site.jpg", picture(work.code, number), "image/jpeg")},
+        files={
+            "file": ("site.jpg", illustrate(work.title, "work" if number == 1 else "after"), "image/jpeg")
+        },
         alt=f"{work.title}第{number}个节点完成后的现场",
     )
     page, line = stage.by(work.contractor).get(f"{path}/deliver"), {}
@@ -260,7 +262,9 @@ def milestone(stage: Stage, work: Work, number: int) -> None:
     stage.by(work.supervisors[0]).submit(
         f"{path}/inspect",
         "/inspect",
-        files={"photo": ("seen.jpg", picture(work.code, number + 2), "image/jpeg")},
+        files={
+            "photo": ("seen.jpg", illustrate(work.title, "work" if number == 1 else "after"), "image/jpeg")
+        },
         passed="yes",
         text="到现场看过，做得结实。",
         alt="监督员查验时拍的现场",
@@ -322,7 +326,7 @@ def _look(stage: Stage, work: Work, *, fault: bool) -> None:
     supervisor.submit(
         f"{one}/fail",
         "/fail",
-        files={"photo": ("fault.jpg", picture(work.code, 3), "image/jpeg")},
+        files={"photo": ("fault.jpg", illustrate(work.title, "work"), "image/jpeg")},
         text="扶手一处边角没有打磨，容易划手。",
         alt="扶手边角有毛刺",
         days="3",
@@ -332,7 +336,7 @@ def _look(stage: Stage, work: Work, *, fault: bool) -> None:
     stage.by(work.contractor).submit(
         f"{one}/mend",
         "/mend",
-        files={"photo": ("mended.jpg", picture(work.code, 7), "image/jpeg")},
+        files={"photo": ("mended.jpg", illustrate(work.title, "after"), "image/jpeg")},
         text="已重新打磨并包上护角。",
         alt="包好护角的扶手",
     )
@@ -361,8 +365,8 @@ def _request_acceptance(stage: Stage, work: Work) -> None:
     stage.by(work.contractor).send(
         page,
         files={
-            "before": ("before.jpg", picture(work.code, 0), "image/jpeg"),
-            "after": ("after.jpg", picture(work.code, 9), "image/jpeg"),
+            "before": ("before.jpg", illustrate(work.title, "before"), "image/jpeg"),
+            "after": ("after.jpg", illustrate(work.title, "after"), "image/jpeg"),
         },
         text="全部完成，现场已清理。",
         before_alt="改造前",

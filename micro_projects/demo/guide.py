@@ -4,22 +4,25 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import Blueprint, Flask, current_app, redirect, render_template, url_for
+from flask import Blueprint, Flask, current_app, redirect, render_template, request, url_for
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.sign_in.two_step_views import enter
-from micro_projects.demo import moving, positions
-from micro_projects.kernel.refusal import N_, Refusal, require_found
+from micro_projects.demo import casting, english, moving, positions
+from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 
 bp = Blueprint("demo", __name__)
 STATIONS = {
     "proposing": (N_("正在征集提案"), N_("提交一个提案")),
+    "proposals_notice": (N_("正在公示提案"), N_("看公示，提异议")),
     "talking": (N_("正在商议"), N_("看提案，说说看法")),
     "council": (N_("议事会正在表决"), N_("旁听议事会")),
+    "council_notice": (N_("正在公示商议结果"), N_("看公示，提异议")),
     "voting": (N_("居民正在投票"), N_("投一票")),
     "counted": (N_("票已经计完"), N_("看结果")),
+    "result_notice": (N_("正在公示决议结果"), N_("看公示，提异议")),
     "decided": (N_("街道已经审定，就要动工"), N_("查看本年度")),
     "building": (N_("正在施工"), N_("查看工程和付款")),
     "in_use": (N_("已经验收，正在使用"), N_("查看支出")),
@@ -34,6 +37,8 @@ def init(app: Flask) -> None:
     """Register the demo guide's routes and the banner shown on every page."""
     app.register_blueprint(bp)
     app.context_processor(_bar)
+    app.after_request(english.translate_response)
+    app.config["FIRST_COMMUNITY"] = casting.LIANHUA.code  # the one with finished projects and a map
 
 
 def _bar() -> dict[str, Any]:
@@ -55,6 +60,24 @@ def _bar() -> dict[str, Any]:
 def guide() -> Any:
     """Show the demo guide and the progress of any running simulation."""
     return render_template("demo/guide.html", stuck=moving.stuck(current_app.extensions["settings"].home))
+
+
+@bp.post("/demo/enter")
+@allow("people.sign_in")
+def enter_as() -> Any:
+    """Sign in as a resident, moderator or auditor, and redirect to where that role has something to do."""
+    stands = positions.stands(current_app.extensions["settings"].home)
+    role = request.form.get("demo_role")
+    require(stands and role in ("resident", "moderator", "auditor"), NOT_HERE)
+    stand = min(stands, key=lambda one: one.station != ("council" if role == "moderator" else "voting"))
+    if role == "auditor":
+        login, url = "auditor", url_for("audits.desk")
+    elif role == "moderator":
+        login = next(one for one in casting.EVERY if one.code == stand.place).login("moderator")
+        url = f"{stand.url}/chair" if stand.url.startswith("/sessions/") else url_for("front.desk")
+    else:
+        login, url = stand.visitor, stand.url
+    return enter(require_found(people.account(login), NOT_HERE), url)
 
 
 @bp.post("/demo/<place>/try")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from sqlalchemy import select
 
-from micro_projects.demo.pictures import picture
+from micro_projects.demo.pictures import illustrate
 from micro_projects.demo.stage import Stage
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -15,7 +15,7 @@ def mend(stage: Stage, code: str, contractor: str) -> None:
     page = stage.by("resident21").submit(
         f"/matters/new?about={code}",
         "/matters/new",
-        files={"photo": ("loose.jpg", picture(code, 5), "image/jpeg")},
+        files={"photo": ("loose.jpg", illustrate("路灯"), "image/jpeg")},
         topic="work",
         text="靠路边的一颗螺丝松了，踩上去会响。",
     )

@@ -43,7 +43,9 @@ def illustrate(title: str, moment: str = "after") -> bytes:
 def picture(code: str, number: int) -> bytes:
     """Return a JPEG where no title is at hand: a notice board for number 0, a document from 90, otherwise works."""
     if number >= _FIRST_DOCUMENT:
-        return _render(scenes.draw_document, "after")
+        canvas = Canvas()
+        scenes.draw_document(canvas, number - _FIRST_DOCUMENT)
+        return canvas.to_jpeg()
     return illustrate(code, "work") if number else illustrate("公告栏")
 
 

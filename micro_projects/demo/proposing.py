@@ -8,7 +8,7 @@ from functools import partial
 
 from micro_projects.compat.signatures import accept_code_keyword
 from micro_projects.demo.ideas import Idea
-from micro_projects.demo.pictures import picture
+from micro_projects.demo.pictures import illustrate, picture
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import queries as notices
@@ -29,6 +29,11 @@ def propose(stage: Stage, base: str, author: str, idea: Idea, **behalf: str) -> 
         **behalf,
     )
     stage.step("P1", f"起草《{idea.title}》", page)
+    if stage.app.extensions["settings"].demo:
+        photo = {"photo": ("idea.jpg", illustrate(idea.title), "image/jpeg")}
+        stage.by(author).submit(
+            f"{page.path.rpartition('/')[0]}/photos", "/photos", files=photo, shows=f"示意图 · {idea.title}"
+        )
     receipt = stage.by(author).send(page, "/submit")
     code = receipt.path.split("/")[2]
     stage.step("P2", f"提交《{idea.title}》", f"/proposals/{code}")

@@ -301,10 +301,10 @@ def draw_notice_board(c: Canvas, done: bool) -> None:
         c.sheet(x, 30, 16)
 
 
-def draw_document(c: Canvas, _done: bool) -> None:
-    """Draw a stamped document on a desk."""
+def draw_document(c: Canvas, number: int) -> None:
+    """Draw a stamped document on a desk; each `number` lies a little further right."""
     c.box(WOOD, 0, 0, 120, 80)
-    c.sheet(36, 6, 48)
+    c.sheet(32 + 2 * number, 6, 48)
 
 
 def add_works(c: Canvas) -> None:

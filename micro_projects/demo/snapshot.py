@@ -25,7 +25,7 @@ PASSWORD = "micro-projects-demo"
 DATABASE, KEYS, FILES = "micro-projects.sqlite3", "keys", "files"
 LEFT = "left.json"
 """The archive member that holds the snapshot's end time and script hash."""
-_AROUND = ("browsing", "filling", "guide", "moving", "positions", "snapshot")
+_AROUND = ("browsing", "english", "filling", "guide", "moving", "positions", "snapshot")
 """Modules left out of the script hash, since they only store and serve the demo."""
 
 
@@ -54,7 +54,7 @@ def pack(home: Path, database: Path, at: datetime, file: Path = FILE) -> None:
     source.close()
     told = json.dumps({"at": at.isoformat(), "script": script()}).encode()
     fresh = file.with_name(f"{file.name}.new")
-    with lzma.open(fresh, "w", preset=6) as packed, tarfile.open(fileobj=packed, mode="w") as archive:
+    with lzma.open(fresh, "w", preset=8) as packed, tarfile.open(fileobj=packed, mode="w") as archive:
         archive.addfile(_named(LEFT, len(told)), io.BytesIO(told))
         for name, path in ((DATABASE, compact), *_stored(home)):
             with path.open("rb") as body:

@@ -9,10 +9,10 @@ from flask import Flask
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council.sessions import queries as sessions
-from micro_projects.demo import carrying_out, deliberating, meeting, proposing, resolving
+from micro_projects.demo import carrying_out, deliberating, meeting, notice_stops, proposing, resolving
 from micro_projects.demo.casting import EVERY, Cast
 from micro_projects.demo.ideas import LAST_YEAR, THIS_YEAR, Idea
-from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS
+from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS, ZHUYUAN_IDEAS
 from micro_projects.demo.positions import Stand
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import FIT, Year
@@ -20,7 +20,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.voting.rounds import queries as rounds
 
-KNOWN = {idea.title: idea for idea in (*LAST_YEAR, *THIS_YEAR, *GUIYUAN_IDEAS, *MEILIN_IDEAS)}
+KNOWN = {idea.title: idea for idea in (*LAST_YEAR, *THIS_YEAR, *GUIYUAN_IDEAS, *MEILIN_IDEAS, *ZHUYUAN_IDEAS)}
 VISITOR = "resident60"
 """The script login that demo visitors use."""
 _BUILT = {"settled", "evaluating", "closed", "closed_with_reservations", "terminated"}
@@ -48,9 +48,7 @@ def _idea(code: str) -> Idea:
 
 
 def standing(app: Flask, of: Cast, year: int) -> str:
-    """Return the phase that a demo community's cycle has reached: ``proposing``, ``talking``, ``council``,
-    ``voting``, ``counted``, ``decided``, ``building``, ``in_use`` or ``ended``.
-    """
+    """Return the phase that a demo community's cycle has reached: a key of `NEXT`."""
     with app.app_context():
         cycle = cycles.cycle(of.code, year)
         states = proposals.states(cycle.id)
@@ -61,6 +59,10 @@ def standing(app: Flask, of: Cast, year: int) -> str:
         return "ended"
     if works - {"approved", "funded"}:
         return "in_use" if works <= _BUILT else "building"
+    if pending := notice_stops.find_pending(app, f"{of.code}-{year}"):
+        return pending[1]
+    if "selected" in states and "adopted" in found:  # its notice ran out while another community moved on
+        return "result_notice"
     if found:
         return "decided" if "adopted" in found else "counted" if "counted" in found else "voting"
     # ``on_ballot`` here means its round was voided
@@ -88,14 +90,24 @@ def _live_session(place_id: int) -> str:
     return next((one.code for one in newest if one.state == "open"), "")
 
 
-def to_talks(year: Year) -> None:
-    """Demo step: advance to deliberation: second, screen and publish the submitted proposals (P3–P5)."""
+def to_proposals_notice(year: Year) -> None:
+    """Demo step: second, screen and publish the submitted proposals (P3–P5)."""
     stage = year.stage
     for code in year.in_state("submitted"):
         _find_seconders(year, code)
     for code in year.in_state("seconded"):
         proposing.screen(stage, code, reason=FIT)
-    proposing.see_through(stage, f"{year.code}-D1")
+    if proposing.is_posted(stage, f"{year.code}-D1") and not notice_stops.find_pending(stage.app, year.code):
+        # its notice ran out while another community moved on
+        stage.until(lambda: bool(year.in_state("deliberating")), PATIENCE, "deliberation begins")
+    notice_stops.post(stage, f"{year.code}-D1")
+
+
+def to_talks(year: Year) -> None:
+    """Demo step: advance through the notice of proposals to deliberation (P5)."""
+    stage = year.stage
+    to_proposals_notice(year)
+    notice_stops.finish(stage, year.code)
     stage.until(lambda: bool(year.in_state("deliberating")), PATIENCE, "deliberation begins")
 
 
@@ -126,8 +138,15 @@ def to_council(year: Year) -> None:
     stage.step("P8", "议事会正在表决", f"/sessions/{code}")
 
 
-def to_vote(year: Year) -> None:
-    """Demo step: finish the council session, its notice and the ballot conditions, and open the vote (P8–P10)."""
+def to_council_notice(year: Year) -> None:
+    """Demo step: finish the council session and post its notice; if that is already over, open the vote."""
+    _finish_session(year)
+    if not notice_stops.find_pending(year.stage.app, year.code):
+        to_vote(year)
+
+
+def _finish_session(year: Year) -> None:
+    """Demo step: have the council decide on the remaining proposals, and post the notice (P8, P9)."""
     stage = year.stage
     with stage.app.app_context():
         live = _live_session(places.place(stage.cast.code).id)
@@ -135,9 +154,16 @@ def to_vote(year: Year) -> None:
         meeting.go_on(stage, live, lambda text: (13, 2, 1))
     elif year.in_state("deliberating"):
         live = meeting.hold(stage, stage.cast.code, lambda text: (13, 2, 1))
-    if not year.in_state("on_ballot"):  # otherwise this is a repeat vote
+    if live:
         stage.step("P8", "议事会逐项表决", f"/sessions/{live}")
-        proposing.see_through(stage, f"{year.code}-D2")
+    notice_stops.post(stage, f"{year.code}-D2")
+
+
+def to_vote(year: Year) -> None:
+    """Demo step: finish the council session, its notice and the ballot conditions, and open the vote (P8–P10)."""
+    stage = year.stage
+    _finish_session(year)
+    notice_stops.finish(stage, year.code)
     for code in year.in_state("advanced"):
         deliberating.meet_conditions(stage, code)
     code = _round(stage.app, stage.cast, year.year)
@@ -151,9 +177,20 @@ def to_count(year: Year) -> None:
     resolving.vote(year.stage, _round(year.stage.app, year.stage.cast, year.year), liked, voters=40)
 
 
+def to_result_notice(year: Year) -> None:
+    """Demo step: adopt the vote's result and post its notice (P12, P13)."""
+    session = meeting.hold(year.stage, year.place, lambda text: (15, 0, 1))
+    year.stage.step("P12", "议事会采纳投票结果", f"/sessions/{session}")
+    notice_stops.post(year.stage, f"{year.code}-D3")
+
+
 def to_approval(year: Year) -> None:
     """Demo step: adopt, publish and approve the vote's result (P12–P14)."""
-    year.adopt()
+    if standing(year.stage.app, year.stage.cast, year.year) == "counted":
+        to_result_notice(year)
+    notice_stops.finish(year.stage, year.code)
+    for number, code in enumerate(year.in_state("selected"), 7):
+        resolving.approve(year.stage, code, number)
 
 
 def to_building(year: Year) -> None:
@@ -173,11 +210,14 @@ def to_end(year: Year) -> None:
 
 
 NEXT: dict[str, Callable[[Year], None] | None] = {
-    "proposing": to_talks,
+    "proposing": to_proposals_notice,
+    "proposals_notice": to_talks,
     "talking": to_council,
-    "council": to_vote,
+    "council": to_council_notice,
+    "council_notice": to_vote,
     "voting": to_count,
-    "counted": to_approval,
+    "counted": to_result_notice,
+    "result_notice": to_approval,
     "decided": to_building,
     "building": to_use,
     "in_use": to_end,
@@ -201,7 +241,9 @@ def go_on(stage: Stage) -> None:
 
 def survey(app: Flask) -> Iterator[Stand]:
     """Yield each demo community's current phase, with the URL and login with which a visitor can take part."""
-    for one in EVERY:
+    with app.app_context():
+        founded = {place.code for place in places.communities()}  # an earlier release's demo has fewer
+    for one in (one for one in EVERY if one.code in founded):
         year = _newest(app, one)
         station = standing(app, one, year)
         yield Stand(
@@ -220,6 +262,9 @@ def _newest(app: Flask, of: Cast) -> int:
 def _page(app: Flask, of: Cast, year: int, station: str) -> str:
     """Return the URL path where a demo visitor can take part in the phase `station` of a community's cycle."""
     base, round_ = f"/c/{of.code}/{year}", f"/rounds/{_round(app, of, year)}"
+    if station in notice_stops.STOPS.values():
+        pending = notice_stops.find_pending(app, f"{of.code}-{year}")
+        return f"/notices/{pending[0]}" if pending else f"/c/{of.code}/notices"
     if station == "council":
         with app.app_context():
             live = _live_session(places.place(of.code).id)

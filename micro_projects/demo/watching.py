@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from micro_projects.demo.executing import Work
-from micro_projects.demo.pictures import picture
+from micro_projects.demo.pictures import illustrate
 from micro_projects.demo.stage import Stage
 from micro_projects.web.formatting import ZONE
 
@@ -25,7 +25,7 @@ def find(stage: Stage, work: Work) -> None:
     supervisor = stage.by(work.supervisors[-1])
     page = supervisor.submit(
         f"/findings/new/project/{work.code}",
-        files={"photo": ("gate.jpg", picture(work.code, 5), "image/jpeg")},
+        files={"photo": ("gate.jpg", illustrate(work.title, "work"), "image/jpeg")},
         severity="serious",
         text="东门进料口没有警示牌，放学时有孩子穿过工地。",
         alt="东门进料口，没有警示牌",

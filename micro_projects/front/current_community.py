@@ -55,7 +55,7 @@ def _clear_cache(*_event: object) -> None:
 def find_preferred(who: Actor | None) -> Place | None:
     """Return the community last visited; for a user who lives or works in communities, always one of those."""
     communities = load_communities()
-    remembered = communities.get(request.cookies.get(COOKIE, ""))
+    remembered = communities.get(request.cookies.get(COOKIE) or current_app.config.get("FIRST_COMMUNITY", ""))
     paths = [roll.path for roll in who.rolls] + [held.path for held in who.bound_by] if who else []
     if not paths:
         return remembered

@@ -66,6 +66,7 @@ SECTIONS = (
 COMMUNITY_PAGES = (
     Entry(_l("社区主页"), "front.community"),
     Entry(_l("职责分工"), "founding.show_duties"),
+    Entry(_l("项目库"), "proposals.pool"),
     Entry(_l("社区地图"), "places.map_page"),
     Entry(_l("居民反映"), "neighbourhood.of_place", feature="service_requests"),
     Entry(lazy_pgettext("menu", "邻里调解"), "neighbourhood.mediation", feature="mediation"),

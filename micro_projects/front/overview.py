@@ -10,7 +10,7 @@ from sqlalchemy import CompoundSelect, Select, func, select, type_coerce, union_
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
-from micro_projects.execution.funds.statement.total_queries import load_totals
+from micro_projects.execution.funds.year.queries import load_year_totals
 from micro_projects.execution.project import card_queries as project_cards
 from micro_projects.execution.project import machine as project_machine
 from micro_projects.execution.project.models import Project
@@ -31,7 +31,7 @@ def build_overview(place: Place, cycle: Cycle, now: datetime) -> dict[str, Any]:
     proposals = db.session.execute(*_select_latest_proposals(cycle.id)).all()
     projects = db.session.execute(*_select_latest_projects(place.id, now)).all()
     return {
-        "totals": load_totals([cycle.id])[cycle.id],
+        "totals": load_year_totals(place.id, cycle.year),
         "proposals": [row for row in proposals if row.state not in _NOT_FEATURED][:PROPOSALS],
         "proposal_states": life.state_names(cycle.pack.resolve_by),
         "proposal_tones": life.TONES,

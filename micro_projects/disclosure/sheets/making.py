@@ -7,6 +7,7 @@ where the last ended, including after a crash.
 from __future__ import annotations
 
 import logging
+from collections.abc import Callable
 
 from flask import Flask, current_app
 
@@ -87,4 +88,8 @@ def _printed(posted: page_queries.Posted, head: Signed, form: str) -> bytes:
     base_url: str = current_app.extensions["settings"].base_url
     data = sheet_data.notice(posted, head, form, base_url)
     made = typeset if form == "large" else on_one_side
-    return made("notice", data, dated=posted.notice.posted_at)
+    pdf = made("notice", data, dated=posted.notice.posted_at)
+    rewrite: Callable[[bytes], bytes] | None = current_app.config.get(
+        "REWRITE_NOTICE_PDF"
+    )  # scripts/snapshot.py
+    return rewrite(pdf) if rewrite else pdf
