@@ -19,6 +19,7 @@ nav:
   - Home: index.md
   - Residents and staff:
       - guides/index.md
+      - guides/website.md
       - The procedure:
           - procedure/index.md
           - procedure/roles.md

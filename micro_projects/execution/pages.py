@@ -32,7 +32,7 @@ from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.context import get_actor_or_none
-from micro_projects.web.formatting import ZONE, day, moment
+from micro_projects.web.formatting import ZONE, day, format_spoken_money, moment
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import format_message
 
@@ -137,23 +137,27 @@ def _sentence(whole: page_queries.ProjectPage, done: int) -> str:
         words = _(
             "%(method)s，立项金额%(amount)s，已报销%(paid)s，%(state)s。",
             method=_(METHODS[project.purchase]),
-            amount=project.approved,
-            paid=whole.balances["paid"],
+            amount=format_spoken_money(project.approved),
+            paid=format_spoken_money(whole.balances["paid"]),
             state=state,
         )
     elif whole.award is not None and project.state == "procuring":
         words = _(
-            "立项金额%(amount)s，已选定%(firm)s，公示期满后签合同。", amount=project.approved, firm=firm
+            "立项金额%(amount)s，已选定%(firm)s，公示期满后签合同。",
+            amount=format_spoken_money(project.approved),
+            firm=firm,
         )
     elif contract is None or project.state in ("funded", "procuring"):
-        words = _("立项金额%(amount)s，%(state)s。", amount=project.approved, state=state)
+        words = _(
+            "立项金额%(amount)s，%(state)s。", amount=format_spoken_money(project.approved), state=state
+        )
     elif project.paperwork == "service" and whole.pause is None:
         words = _(
             "由%(firm)s提供服务，%(starts)s至%(ends)s，合同金额%(amount)s，%(state)s。",
             firm=firm,
             starts=day(contract.starts_on),
             ends=day(contract.ends_on),
-            amount=whole.contracted_now,
+            amount=format_spoken_money(whole.contracted_now),
             state=state,
         )
     elif whole.pause is not None:
@@ -166,21 +170,24 @@ def _sentence(whole: page_queries.ProjectPage, done: int) -> str:
     elif project.state in rules.REPORTED:
         words = _(
             "合同金额%(amount)s，由%(firm)s承接，已完成%(done)d%%，计划%(day)s前完工。",
-            amount=whole.contracted_now,
+            amount=format_spoken_money(whole.contracted_now),
             firm=firm,
             done=done,
             day=day(contract.ends_on),
         )
     elif project.in_use_on is None:
         words = _(
-            "合同金额%(amount)s，由%(firm)s承接，%(state)s。", amount=contract.amount, firm=firm, state=state
+            "合同金额%(amount)s，由%(firm)s承接，%(state)s。",
+            amount=format_spoken_money(contract.amount),
+            firm=firm,
+            state=state,
         )
     else:
         words = _(
             "由%(firm)s完成，%(day)s启用，已拨付%(paid)s，%(state)s。",
             firm=firm,
             day=day(project.in_use_on),
-            paid=whole.balances["paid"],
+            paid=format_spoken_money(whole.balances["paid"]),
             state=state,
         )
     return str(words)

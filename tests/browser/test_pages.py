@@ -94,6 +94,8 @@ PAGES: dict[str, tuple[tuple[str, str], ...]] = {
         ("", f"{COMMUNITY}/notices"),
         ("", D2),
         ("", f"{CYCLE}/projects"),
+        ("", f"{COMMUNITY}/votes"),
+        ("resident01", "/me"),
         ("", f"/projects/{ONE}"),
         ("", f"/projects/{ONE}/procurement"),
         ("", f"/projects/{ONE}/payments/1"),

@@ -96,7 +96,7 @@ def test_a_ballot_within_the_budget_cast_twice_then_closed(
 ) -> None:
     story = ballot("budgeted")
     page.get_by_label("长者饭堂").check()
-    assert "合计 ¥20,000.00，还剩 ¥" in page.inner_text("[data-chosen]")
+    assert "合计 2万元，还剩 " in page.inner_text("[data-chosen]")
     page.get_by_role("button", name="下一步：核对").click()
     page.get_by_role("button", name="确认投票").dblclick()
     page.wait_for_url("**/ballot")
@@ -110,13 +110,13 @@ def test_a_ballot_within_the_budget_cast_twice_then_closed(
     assert page.locator(".receipt-code").inner_text() == receipt
     assert page.get_by_role("button", name="打印这一页").is_visible()
     assert axe.wrong(page) == [], "cast"
+    stored = "[localStorage.length, Object.keys(sessionStorage).filter((key) => !key.startsWith('draft-sent')).length]"
+    assert page.evaluate(stored) == [0, 0]
     other = page.context.new_page()
     other.goto(page.url.replace("/ballot", "/vote"))
     other.get_by_label("雨棚").check()
     other.get_by_role("button", name="下一步：核对").click()
     assert "您之前投过的选票会被这一张替换" in other.inner_text("main")
-    stored = "[localStorage.length, Object.keys(sessionStorage).filter((key) => !key.startsWith('draft-sent')).length]"
-    assert other.evaluate(stored) == [0, 0]
     with story.app.app_context():
         story.clock.move_to(story.round.closes_at)
         assert queries.turnout(story.round.id) == {"web": 1}
@@ -136,6 +136,8 @@ def test_one_project_at_a_time_for_the_elderly(page: Page, ballot: Callable[[str
         if titles[-1] in ("健身角", "雨棚"):
             shown.locator("input").check()
         if len(titles) < len(TITLES):
+            assert "下一步" not in page.inner_text("main")
+            assert page.locator(".button.act").all_inner_texts() == ["下一个"]
             page.get_by_role("button", name="下一个").click()
     assert sorted(titles) == sorted(TITLES)
     assert page.get_by_role("button", name="下一个").is_disabled()
@@ -147,7 +149,7 @@ def test_one_project_at_a_time_for_the_elderly(page: Page, ballot: Callable[[str
     page.get_by_role("heading", name="您的选票已记录", level=1).wait_for()
     page.get_by_role("link", name="首页").click()
     assert "您的选票已经收到" in page.locator(".easy-acts").inner_text()
-    assert page.locator(".easy-acts a").count() <= 5
+    assert page.locator(".easy-acts a").count() <= 7
 
 
 def test_each_project_is_read_aloud_once(page: Page, ballot: Callable[[str], Story]) -> None:
@@ -158,3 +160,54 @@ def test_each_project_is_read_aloud_once(page: Page, ballot: Callable[[str], Sto
     page.get_by_role("button", name="朗读").click()
     heard = page.evaluate("heard")
     assert [sum(title in one for one in heard) for title in TITLES] == [1] * len(TITLES)
+
+
+def test_a_detour_keeps_ticks_and_order_but_not_for_the_next_voter(
+    page: Page, ballot: Callable[[str], Story]
+) -> None:
+    ballot("approval")
+    url, titles = page.url, page.locator(".choice-head > span:first-child")
+    order = titles.all_inner_texts()
+    page.get_by_label("雨棚").check()
+    page.get_by_label("健身角").check()
+    item(page, "雨棚").get_by_text("查看全文").click()
+    assert item(page, "雨棚").get_by_text("要解决的问题").is_visible()
+    assert page.url == url
+    assert axe.wrong(page) == []
+    for come_back in (page.go_back, lambda: page.goto(url)):
+        page.locator(".tab-bar").get_by_role("link", name="提案").click()
+        page.wait_for_url("**/2026/proposals")
+        come_back()
+        assert titles.all_inner_texts() == order
+        assert {title for title in TITLES if page.get_by_label(title).is_checked()} == {"雨棚", "健身角"}
+        assert "已选 2 项" in page.inner_text("[data-say]")
+
+    page.context.clear_cookies()  # the session ends without signing out
+    page.goto(url)
+    page.fill("[name=login]", "resident02")
+    page.fill("[name=password]", PASSWORD)
+    page.click("main button[type=submit]")
+    page.wait_for_url(url)
+    assert page.locator("li.choice input:checked").count() == 0
+    assert page.evaluate("sessionStorage.getItem('ballot')") is None
+
+
+def test_large_print_offers_help_and_keeps_the_way_back_in_sight(
+    page: Page, ballot: Callable[[str], Story]
+) -> None:
+    ballot("approval")
+    page.goto("/")
+    page.get_by_role("button", name="大字").first.click()
+    assert page.get_by_role("link", name="给社区打电话").get_attribute("href") == "tel:00001234567"
+    assert axe.wrong(page) == []
+    for label, path in (("反映问题", "/matters/new"), ("我的待办", "/desk")):
+        page.get_by_role("link", name=label).click()
+        page.wait_for_url(f"**{path}")
+        assert axe.wrong(page, label) == []
+        page.evaluate("scrollTo({top: 5000, behavior: 'instant'})")
+        assert page.evaluate("scrollY") > 100
+        assert 0 <= page.locator("[data-back]").bounding_box()["y"] < 30
+        page.click("[data-back]")
+    page.wait_for_selector(".easy-acts")
+    page.goto("/proposals/FT-LH-2026-001")
+    assert page.locator(".prose").first.is_visible()

@@ -22,7 +22,7 @@ def test_five_presses_from_the_home_page_are_a_vote(page: Page) -> None:
         presses += 1
         what.first.click()
 
-    press(page.get_by_role("button", name="投一票"))
+    press(page.get_by_role("button", name="我是居民"))
     press(page.get_by_role("checkbox"))
     press(page.get_by_role("button", name="下一步：核对"))
     press(page.get_by_role("button", name="确认投票"))

@@ -22,7 +22,7 @@ from micro_projects.web.transactions import begin_write
 
 
 @pytest.mark.slow
-def test_the_council_ends_its_session_and_the_vote_opens(app: Flask) -> None:
+def test_the_council_ends_its_session_a_visitor_objects_and_the_vote_opens(app: Flask) -> None:
     home = app.extensions["settings"].home
     assert moving.begin(app, "FT-ML")
     assert not moving.begin(app, "FT-LH"), "one at a time"
@@ -30,6 +30,18 @@ def test_the_council_ends_its_session_and_the_vote_opens(app: Flask) -> None:
     playing.join(600)
     assert moving.stuck(home) == []
     assert moving.played(home) is None
+    (stand,) = (one for one in positions.stands(home) if one.place == "FT-ML")
+    assert stand.station == "council_notice"
+    with browser(app) as client:
+        visitor = Visitor(client, "")
+        notice = visitor.submit("/demo", "/demo/FT-ML/try")
+        objection = visitor.submit(
+            f"{notice.path}/object", "/object", about="procedure", text="会议通知得太晚。"
+        )
+        assert moving.begin(app, "FT-ML")
+        next(one for one in threading.enumerate() if one.name == "demo FT-ML").join(600)
+        assert moving.stuck(home) == []
+        assert "演示系统自动答复" in visitor.get(objection.path).text
     assert {one.place: one.station for one in positions.stands(home)}["FT-ML"] == "voting"
     with app.app_context():
         assert [str(finding) for finding in doctor.examine(app)] == []

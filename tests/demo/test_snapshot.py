@@ -47,12 +47,14 @@ def test_its_log_can_be_signed_further(app: Flask) -> None:
 
 
 def test_every_community_has_something_to_do(app: Flask) -> None:
-    """Each button of the bar leads in, to a page that opens."""
+    """Each button of the guide leads in, to a page that opens."""
     stands = positions.stands(app.extensions["settings"].home)
-    assert {"proposing", "council", "voting"} <= {stand.station for stand in stands}, RENEW
+    assert {"proposing", "proposals_notice", "council", "voting"} <= {stand.station for stand in stands}, (
+        RENEW
+    )
     for stand in stands:
         client = app.test_client()
-        home = client.get("/")
+        home = client.get("/demo")
         assert f"/demo/{stand.place}/try" in home.get_data(as_text=True)
         inside = client.post(
             f"/demo/{stand.place}/try", data=token(home.get_data(as_text=True)), follow_redirects=True

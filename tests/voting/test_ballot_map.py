@@ -36,16 +36,16 @@ def located(story: Story) -> Story:
 
 def test_a_dot_leads_to_its_project_in_the_list(client: Client, located: Story, sign_in: SignIn) -> None:
     address = f"/rounds/{located.round.code}/vote"
-    sign_in("resident01")
     numbers = set()
     for _view in range(16):  # the same number in all of them: once in 14 million
+        sign_in("resident01")
         page = client.get(address).text
         [(code, number, title)] = DOT.findall(page)
         order = re.findall(r'<li class="choice" id="p-([^"]+)"', page)
         assert order[int(number) - 1] == code
         assert title == "长者饭堂"
         numbers.add(number)
-    assert len(numbers) > 1  # the number follows the order drawn for the view
+    assert len(numbers) > 1  # the number follows the order drawn for the session
     folded = _folded(page)
     assert folded.index("第1网格</h2>") < folded.index("第3网格</h2>") < folded.index("没有标在地图上")
     assert "第3网格 · 三栋楼下" in page

@@ -59,7 +59,7 @@ def test_the_firm_hears_what_became_of_its_variations_and_its_work(works: Works,
     assert "报价里已经有" in published("project.variation_ended")[0]
     form = people.as_("worker1").follow(base, "提出变更")
     people.send(form, direction="less", amount="100", reason="少一张")
-    assert "合同金额¥15,900.00" in people.send(people.as_("officer").follow(base, "确认变更")).text
+    assert "合同金额1.59万元" in people.send(people.as_("officer").follow(base, "确认变更")).text
     letters = people.as_("contractor1").get("/letters")
     for told in ("“第1步”没有通过", "第1号变更没有生效", "第2号变更已经生效"):
         assert told in letters

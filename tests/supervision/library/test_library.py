@@ -62,7 +62,7 @@ def test_visitors_see_first_what_was_done_lately(works: Works, client: Client) -
     for path in ("/", "/c/FT-LH"):
         page = text(client, path)
         assert f'/projects/{works.code}"' in page, path
-        assert "花了¥14,000.00" in page, path
+        assert "花了1.4万元" in page, path
 
 
 def test_the_lesson_is_asked_for_and_published(works: Works, client: Client) -> None:

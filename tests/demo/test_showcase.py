@@ -1,0 +1,41 @@
+"""What a first visitor sees of the demo: three roles, pictures and English."""
+
+import re
+
+import pytest
+
+from micro_projects.demo import batches, english, pictures, snapshot, stations
+from micro_projects.demo.browsing import browser
+from micro_projects.demo.visitor import Visitor
+
+IDEAS = (*stations.KNOWN.values(), *batches.SECOND_BATCH, *batches.WAITING)
+
+
+def test_every_idea_has_its_english_and_a_scene():
+    texts = {text for i in IDEAS for text in (i.title, i.problem, i.wish, i.location, i.beneficiaries)}
+    assert texts - english.load_translations().keys() == set()
+    words = " ".join(pictures.SCENES).split()
+    assert [idea.title for idea in IDEAS if not any(word in idea.title for word in words)] == []
+
+
+def test_form_fields_and_visitors_own_sentences_stay_as_written():
+    kept = '<input value="全社区"><textarea>全社区</textarea><p>我希望全社区都来</p>'
+    assert english.translate_html(f"<p>全社区</p>{kept}") == f"<p>The whole community</p>{kept}"
+
+
+@pytest.mark.slow
+def test_one_click_for_each_role_and_a_ballot_in_english(app):
+    with browser(app) as client:
+        visitor = Visitor(client, "")
+        for role, ending in (("auditor", "/audit"), ("moderator", "/chair"), ("resident", "/vote")):
+            page = visitor.submit("/", "/demo/enter", demo_role=role)
+            assert page.path.endswith(ending)
+        client.headers["Accept-Language"] = "en"
+        client.cookies.set("lang", "en")
+        ballot = visitor.get(page.path).text
+    assert "A railing along the river path" in ballot
+    assert re.findall("[\u4e00-\u9fff]+", ballot) == []
+
+
+def test_the_snapshot_stays_small():
+    assert snapshot.FILE.stat().st_size < 3_000_000

@@ -1,0 +1,35 @@
+"""Sums as people say them, and phone numbers that can be tapped."""
+
+import pytest
+
+from micro_projects.kernel.money import Money
+from micro_projects.web.formatting import build_tel_url, format_spoken_money
+
+
+@pytest.mark.parametrize(
+    ("fen", "chinese", "english"),
+    [
+        (200_000_00, "20万元", "¥200,000"),
+        (72_500_00, "7.25万元", "¥72,500"),
+        (53_650_00, "53,650元", "¥53,650"),
+        (6_000_00, "6,000元", "¥6,000"),
+        (10_000_50, "10,000.50元", "¥10,000.50"),
+        (150_000_000_00, "1.5亿元", "¥150,000,000"),
+        (0, "0元", "¥0"),
+    ],
+)
+def test_a_sum_is_shortened_but_never_rounded(fen, chinese, english):
+    assert [format_spoken_money(Money(fen), lang=lang) for lang in ("zh", "en")] == [chinese, english]
+
+
+@pytest.mark.parametrize(
+    ("written", "url"),
+    [
+        ("（0000）1234567转8", "tel:00001234567"),
+        ("0000-1234567 0000-7654321", "tel:00001234567"),
+        ("+86 000 0000 0000", "tel:+8600000000000"),
+        ("暂无", ""),
+    ],
+)
+def test_the_first_number_is_dialled(written, url):
+    assert build_tel_url(written) == url
