@@ -13,12 +13,20 @@ from micro_projects.front.links import link
 
 Way: TypeAlias = tuple[str, str, Mapping[str, str | int]]
 """A link: label, endpoint and URL arguments."""
+_FEATURES = {
+    "bank.differences": "bank",
+    "forums.forums": "forums",
+    "neighbourhood.indicators": "service_requests",
+    "neighbourhood.of_place": "service_requests",
+    "open_data.cycle": "open_data",
+}
 
 
 def of_cycle(place: Place, cycle: Cycle) -> list[tuple[str, list[tuple[str, str]]]]:
-    """Return the links to a cycle's list pages as (topic, [(label, URL)]), omitting unregistered pages."""
+    """Return the links to a cycle's list pages as (topic, [(label, URL)]), omitting unused features."""
+    unused = {endpoint for endpoint, feature in _FEATURES.items() if not place.uses(feature)}
     groups = (
-        (about, [(name, link(end, **needs)) for name, end, needs in ways])
+        (about, [(name, link(end, **needs)) for name, end, needs in ways if end not in unused])
         for about, ways in _ways(place, cycle)
     )
     shown = [(about, [(name, url) for name, url in rows if url]) for about, rows in groups]

@@ -9,8 +9,10 @@ from flask import redirect, render_template, request, url_for
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.proposals.blueprint import bp
+from micro_projects.proposals.listing.card_queries import load_pool_cards
 from micro_projects.proposals.pool import queries
 from micro_projects.proposals.pool.showing import describe_next_batch
+from micro_projects.proposals.proposal.machine import STATES
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -27,6 +29,8 @@ def pool(place: str) -> Any:
         place=community,
         cycle=cycles.binding(community.id),
         page=paging.page(rows, lambda proposal: proposal.pool_number),
+        cards=load_pool_cards([proposal.id for proposal in rows[: paging.SIZE]]),
+        states=STATES,
         is_later_page=bool(paging.after_id()),
         next_batch=describe_next_batch(community.id, now()),
     )
