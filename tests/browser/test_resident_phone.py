@@ -32,7 +32,7 @@ def sign_in(page, url):
     db.session.rollback()
     page.context.clear_cookies()
     page.goto(f"/sign-in?next={url}")
-    page.get_by_label("手机号或账号").fill("resident40")
+    page.get_by_label("手机号或账号").fill("resident45")
     page.fill("[name=password]", PASSWORD)
     page.click("main button[type=submit]")
     page.wait_for_url(lambda now: "/sign-in" not in now)
