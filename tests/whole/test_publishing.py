@@ -53,6 +53,7 @@ UNSHOWN = {
     "counter.sheet_views.sheet_post": LATER,
     "counter.views.second": LATER,
     "proposals.author_views.submit": LATER,
+    "proposals.author_views.edit_post": LATER,
     "proposals.author_views.second": LATER,
     "proposals.author_views.second_for_post": LATER,
     "voting.codes.letter_views._printed": BUTTON,
