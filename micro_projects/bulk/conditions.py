@@ -7,7 +7,7 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from wtforms import BooleanField, DateField, FormField, SelectField, StringField
+from wtforms import BooleanField, DateField, FormField, SelectField, StringField, TextAreaField
 from wtforms.validators import Optional
 
 from micro_projects.bulk.proposal_table import ProposalTable
@@ -21,6 +21,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.forms import (
     Form,
     MoneyField,
+    ValidationError,
     at_most,
     reject_personal_numbers,
 )
@@ -69,14 +70,23 @@ class ConditionRow(RowForm):
     """One proposal's conditions. Whatever its own document forms leave empty comes from the shared ones."""
 
     risk = BooleanField(_l("采用上面的评估"))
-    consent = SelectField(_l("场地同意"), [Optional()], choices=ANSWERS)
-    consent_note = StringField(_l("不适用的理由，或对方的条件"), [at_most(1000), reject_personal_numbers])
+    consent = SelectField(_l("场地同意"), choices=ANSWERS, default="")
+    consent_note = TextAreaField(_l("不适用的理由，或对方的条件"), [at_most(1000), reject_personal_numbers])
     site = StringField(_l("哪一处场地"), [at_most(120), reject_personal_numbers])
     consent_document = FormField(DocumentForm, _l("与上面不同的，在这里另填"))
-    maintainer = SelectField(_l("管养承诺"), [Optional()], choices=ANSWERS)
-    maintainer_note = StringField(_l("不适用的理由，或对方的条件"), [at_most(1000), reject_personal_numbers])
+    maintainer = SelectField(_l("管养承诺"), choices=ANSWERS, default="")
+    maintainer_note = TextAreaField(
+        _l("不适用的理由，或对方的条件"), [at_most(1000), reject_personal_numbers]
+    )
     yearly_cost = MoneyField(_l("每年维护费用"), [Optional()])
     maintainer_document = FormField(CommitmentForm, _l("与上面不同的，在这里另填"))
+
+    def validate_consent(self, field: SelectField) -> None:
+        """Reject a document that the chosen answer would silently discard."""
+        if field.data != "signed" and self[f"{field.short_name}_document"].form.signed_by.data:
+            raise ValidationError(_l("这一行填了文件，请选“有签字的文件”，或者清空签字人。"))
+
+    validate_maintainer = validate_consent
 
 
 class ConditionTable(ProposalTable):
@@ -123,8 +133,11 @@ class ConditionTable(ProposalTable):
     def load_details(self, proposals: Sequence[Proposal]) -> None:
         """Load the unmet conditions. A high risk that awaits its hearing is confirmed on the proposal's own page."""
         self.missing = {
-            proposal_id: {line.kind for line in lines if not line.met and line.state != "hearing"}
-            & set(ROW_FIELDS)
+            proposal_id: {
+                line.kind: line.state
+                for line in lines
+                if line.kind in ROW_FIELDS and line.state not in ("met", "hearing")
+            }
             for proposal_id, lines in queries.load_conditions(proposals).items()
         }
 
@@ -139,11 +152,13 @@ class ConditionTable(ProposalTable):
     def build_form(self, proposal: Proposal) -> RowForm:
         """Ask only for the missing conditions, suggesting "not applicable" where that is usual."""
         form = ConditionRow(prefix=proposal.code)
-        form.suggest(risk=True)
+        # An outdated or withdrawn answer needs a deliberate new one.
+        unanswered = {kind for kind, state in self.missing[proposal.id].items() if state == "missing"}
+        form.suggest(risk="risk" in unanswered)
         for kind in rules.WRITTEN:
             if not rules.may_not_apply(kind, proposal.kind, self.cycle.pack.by_kind):
                 form[kind].choices = [choice for choice in ANSWERS if choice.value != "none"]
-            elif reason := rules.USUAL_REASONS.get((kind, proposal.kind)):
+            elif kind in unanswered and (reason := rules.USUAL_REASONS.get((kind, proposal.kind))):
                 form.suggest(**{kind: "none", f"{kind}_note": reason})
         for kind in ROW_FIELDS.keys() - self.missing[proposal.id]:
             form.drop(*ROW_FIELDS[kind])

@@ -7,7 +7,7 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
-from makers import conditions
+from makers import conditions, cycles
 from makers.pictures import picture
 from makers.pressing import Person
 from makers.proposals import OTHER, TEXT, Story
@@ -17,6 +17,7 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure.log.models import PostingReport
 from micro_projects.disclosure.notices.actions import post_notice
+from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
@@ -48,7 +49,7 @@ def seconded(story):
 
 @pytest.fixture
 def deliberating(story):
-    both = story.begin().screened(), story.screened(True, OTHER, "resident02")
+    both = story.begin(Pack(by_kind=True)).screened(), story.screened(True, OTHER, "resident02")
     story.pass_until(both[1], "deliberating")
     return both
 
@@ -61,8 +62,8 @@ def upload():
     return BytesIO(picture(size=(300, 200))), "scan.jpg"
 
 
-def open_table(person, step):
-    person.follow("/desk", TABLES[step].title)
+def open_table(person, step, linked_from="/desk"):
+    person.follow(linked_from, TABLES[step].title)
     with counted() as statements:
         page = person.open(URL + step)
     assert len(statements) <= SIGNED_IN
@@ -77,7 +78,7 @@ def test_screening_has_one_preview_and_one_audit_entry_per_proposal(app, seconde
     preview = officer.press(open_table(officer, "screening"), SUBMIT, reason="材料齐全", **typed)
     assert "初审结果：不通过" in preview.text
     assert [p.state for p in seconded] == ["seconded"] * 2
-    preview = officer.press(officer.press(preview, "返回修改"), SUBMIT)
+    preview = officer.press(officer.send(preview, **{"preview-back": "1"}), SUBMIT)
     assert "已办理2件" in officer.press(preview, "确认公开").text
     officer.press(preview, "确认公开")  # a second click changes nothing
     assert list_audited("proposal.screen_in") + list_audited("proposal.screen_out") == [
@@ -158,8 +159,12 @@ def test_conditions_take_shared_own_and_not_applicable_answers(app, deliberating
     }
     own = f"{SECOND}-consent_document"
     typed |= {f"{own}-party": "committee", f"{own}-who": "业委会"}
-    page = worker.press(open_table(worker, "conditions"), SUBMIT, 422, **typed)
+    page = worker.press(open_table(worker, "conditions", "/c/FT-LH/2026"), SUBMIT, 422, **typed)
     assert "没有写明由谁签字" in page.text
+    assert (
+        "这一行填了文件"
+        in worker.press(page, SUBMIT, 422, **{f"{FIRST}-consent_document-signed_by": "王"}).text
+    )
     rest = {f"{own}-signed_by": "李主任", f"{own}-signed_on": "2026-03-03", f"{own}-document": upload()}
     worker.press(page, SUBMIT, **rest)
     assert [condition_queries.unmet(p) for p in deliberating] == [["legality"]] * 2
@@ -175,9 +180,20 @@ def test_posting_and_approval(app, story, deliberating):
             conditions.meet(story.as_("officer"), proposal, now)
         story.advance(proposal)
     story.pass_days(2)
+    while make_due(app):
+        pass
     worker = Person(app, "worker1")
-    worker.press(open_table(worker, "posting"), SUBMIT, board="东门", photo=upload(), photo_alt="东门公告栏")
-    reports = db.session.scalars(select(PostingReport)).all()
+    page = open_table(worker, "posting", "/c/FT-LH/2026")
+    assert "rows" not in page.form("posting").values  # the fixtures post every notice on a first board
+    worker.press(
+        page,
+        SUBMIT,
+        rows=page.form("posting").choices["rows"],
+        board="东门",
+        photo=upload(),
+        photo_alt="东门公告栏",
+    )
+    reports = db.session.scalars(select(PostingReport).filter_by(board="东门")).all()
     assert (len({r.notice_id for r in reports}), len({r.file_id for r in reports})) == (2, 1)
 
     story.clock.forward(timedelta(days=17))
@@ -196,3 +212,14 @@ def test_posting_and_approval(app, story, deliberating):
     officer.press(page, SUBMIT, meeting_on=f"{story.now.astimezone(ZONE):%Y-%m-%d}")
     assert list_audited("proposal.approve") == [p.id for p in deliberating]
     assert list(db.session.scalars(select(Decision.meeting_number))) == ["街办〔2026〕9号"] * 2
+
+
+@pytest.mark.integration
+@pytest.mark.unhung
+def test_unposted_notice_is_ticked(app, story):
+    cycles.opened(story.founded, story.now, None)
+    story.pass_days(2)
+    while make_due(app):
+        pass
+    Person(app, "worker1").press(URL + "posting", SUBMIT, board="东门", photo=upload(), photo_alt="公告栏")
+    assert list(db.session.scalars(select(PostingReport.board))) == ["东门"]
