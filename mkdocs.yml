@@ -19,6 +19,8 @@ nav:
   - Home: index.md
   - Residents and staff:
       - guides/index.md
+      - guides/moderator.md
+      - guides/staff.md
       - guides/website.md
       - The procedure:
           - procedure/index.md
@@ -39,6 +41,8 @@ nav:
           - procedure/invariants.md
   - 中文:
       - guides/index.zh-CN.md
+      - guides/moderator.zh-CN.md
+      - guides/staff.zh-CN.md
       - 三议三公开流程:
           - procedure/index.zh-CN.md
           - procedure/roles.zh-CN.md

@@ -82,6 +82,7 @@ _OTHERS = {
     "open_data.name": "SELECT 'ledger.csv'",
     "open_data.round_file": "SELECT code || '.pb' FROM subject WHERE kind = 'round' {last}",
     "open_data.sitemap_part": "SELECT 'subjects-0'",
+    "picture": "SELECT 'paper-vote'",
     "ending": "SELECT 'csv'",
 }
 _ASKED = {
