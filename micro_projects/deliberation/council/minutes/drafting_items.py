@@ -54,7 +54,7 @@ def _quoted(msgid: str, facts: str) -> dict[str, Any]:
 def _head(record: Record, item: AgendaItem) -> list[Sentence]:
     """Draft an agenda item's opening sentences: title, papers, recusals and challenges."""
     said = [build_message(words.ITEM, number=item.number, title=_quoted(item.title, item.title_facts))]
-    if item.paper_hash is not None and record.hall.motions_on(item):
+    if item.paper_hash is not None and record.hall.motions_on(item) and not record.paper:
         said.append(build_message(words.PAPERS))
     if item.taken_with is not None and item.state == "decided":
         said.append(build_message(words.JOINED, number=item.taken_with))
