@@ -11,12 +11,13 @@ from datetime import datetime, timedelta
 from functools import partial
 from pathlib import Path
 
-from makers import neighbours
+from makers import ledgers, neighbours
 from micro_projects.demo import proposing
 from micro_projects.demo.founding import COMMUNITY
 from micro_projects.demo.ideas import THIS_YEAR
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import Year
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from support import year
 from support.databases import Databases
@@ -59,6 +60,7 @@ def go_on(url: str, home: Path, at: datetime) -> datetime:
             _what_a_smooth_year_lacks(stage, following.in_state("deliberating"))
             neighbours.exchanged()
             neighbours.confided()
+            ledgers.import_rows(CLOCK_ACTOR, ledgers.FINISHED, ledgers.RUNNING)
         _raise(stage)
         return stage.clock.at
 

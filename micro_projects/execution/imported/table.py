@@ -97,103 +97,100 @@ LEDGER = Table(
         Column(
             "title",
             "项目名称",
-            kinds.TEXT,  # zh only
+            kinds.TEXT,
             _combine("项目 实事 微实事 民生微实事 实事项目 事项 工程 活动", "名称")
-            + " 项目 事项 名称 项目内容",  # zh only
+            + " 项目 事项 名称 项目内容 实事内容",
             required=True,
         ),
         Column(
             "community",
             "社区",
-            kinds.TEXT,  # zh only
-            "社区名称 所属社区 所在社区 实施社区 申报社区 责任社区 村 村居 村社区 居委会 工作站",  # zh only
-            looks=re.compile(r"\w{1,12}(社区|村|居委会|工作站)").fullmatch,  # zh only
+            kinds.TEXT,
+            "社区名称 所属社区 所在社区 实施社区 申报社区 责任社区 村 村居 村社区 居委会 工作站",
+            looks=re.compile(r"\w{1,12}(社区|村|居委会|工作站)").fullmatch,
         ),
         Column(
             "year",
             "年度",
-            kinds.checked(_read_year, None),  # zh only
-            "年份 项目年度 立项年度 实施年度 所属年度 预算年度",  # zh only
+            kinds.checked(_read_year, None),
+            "年份 项目年度 立项年度 实施年度 所属年度 预算年度",
         ),
         Column(
             "batch",
             "批次",
-            kinds.TEXT,  # zh only
-            "项目批次 申报批次 立项批次 期次",  # zh only
-            looks=re.compile(r".{0,6}第.{1,2}批次?").fullmatch,  # zh only
+            kinds.TEXT,
+            "项目批次 申报批次 立项批次 期次",
+            looks=re.compile(r".{0,6}第.{1,2}批次?").fullmatch,
         ),
         Column(
             "kind",
             "项目类别",
-            _build_choice(KINDS, _KIND_WORDS),  # zh only
-            "类别 项目类型 类型 项目分类 分类 项目性质 性质 category type",  # zh only
+            _build_choice(KINDS, _KIND_WORDS),
+            "类别 项目类型 类型 项目分类 分类 项目性质 性质 category type",
         ),
         Column(
             "budget",
             "预算金额",
-            kinds.AMOUNT,  # zh only
-            "立项金额 批复金额 批准金额 核定金额 审批金额 "  # zh only
-            "批复预算 立项预算 项目预算 预算 概算 计划投资 总投资 "  # zh only
+            kinds.AMOUNT,
+            "立项金额 批复金额 批准金额 核定金额 审批金额 "
+            "批复预算 立项预算 项目预算 预算 概算 计划投资 总投资 "
             + _combine(
-                "预算 项目预算 批复预算 立项预算 资金预算 概算 计划投资 总投资 投资", _MONEY
-            )  # zh only
-            + " 批复资金 安排资金 计划资金 计划金额 申报金额 申请金额 项目金额 项目资金 项目经费 金额",  # zh only
+                "预算 项目预算 批复预算 立项预算 资金预算 概算 计划投资 总投资 投资 批复 核定 立项", _MONEY
+            )
+            + " 批复资金 安排资金 计划资金 计划金额 申报金额 申请金额 项目金额 项目资金 项目经费 金额",
             required=True,
             may_be_empty=True,
         ),
         Column(
             "contracted",
             "合同金额",
-            kinds.AMOUNT,  # zh only
-            _combine("合同 签约 中标 成交 中选", _MONEY)
-            + " 合同总价 合同价款 合同总金额 采购金额",  # zh only
+            kinds.AMOUNT,
+            _combine("合同 签约 中标 成交 中选", _MONEY) + " 合同总价 合同价款 合同总金额 采购金额",
         ),
         Column(
             "paid",
             "已支付",
-            kinds.AMOUNT,  # zh only
-            _combine(
-                "累计支付 累计已付 累计已支付 累计拨付 累计付款 累计支出 已支付 已付 已拨付", _MONEY
-            )  # zh only
-            + " 累计支付 累计已付 累计已支付 累计拨付 累计付款 "  # zh only
-            "已付 已拨付 已支出 实际支付 实际支出 实付 "  # zh only
-             + _combine("已拨 已付款 已支出 已使用 实际支付 实际支出 实付 支付 拨付 支出", _MONEY),  # zh only
+            kinds.AMOUNT,
+            _combine("累计支付 累计已付 累计已支付 累计拨付 累计付款 累计支出 已支付 已付 已拨付", _MONEY)
+            + " 累计支付 累计已付 累计已支付 累计拨付 累计付款 "
+            "已付 已拨付 已支出 实际支付 实际支出 实付 "
+            + _combine("已拨 已付款 已支出 已使用 实际支付 实际支出 实付 支付 拨付 支出", _MONEY),
         ),
         Column(
             "contractor",
             "承接单位",
-            kinds.TEXT,  # zh only
-            "供应商 供应商名称 中标单位 中标供应商 成交供应商 乙方 服务机构 服务商 "  # zh only
-            + _combine("承接 承建 承包 施工 供货 承办 实施 执行", _BODY),  # zh only
-            looks=re.compile(r".{2,40}(公司|服务中心|服务社|协会|商行|事务所)").fullmatch,  # zh only
+            kinds.TEXT,
+            "供应商 供应商名称 中标单位 中标供应商 成交供应商 乙方 服务机构 服务商 "
+            + _combine("承接 承建 承包 施工 供货 承办 实施 执行", _BODY),
+            looks=re.compile(r".{2,40}(公司|服务中心|服务社|协会|商行|事务所)").fullmatch,
         ),
         Column(
             "location",
             "地点",
-            kinds.TEXT,  # zh only
-            "实施地点 项目地点 建设地点 项目地址 地址 位置",  # zh only
+            kinds.TEXT,
+            "实施地点 项目地点 建设地点 项目地址 地址 位置",
         ),
         Column(
             "approved_on",
             "立项时间",
-            Kind(_read_date),  # zh only
-            _combine("立项 批复 批准 审批 审定 审议通过 表决通过", _WHEN),  # zh only
+            Kind(_read_date),
+            _combine("立项 批复 批准 审批 审定 审议通过 表决通过", _WHEN),
         ),
         Column(
             "finished_on",
             "完成时间",
-            Kind(_read_date),  # zh only
-            _combine("实际完成 完工 竣工 办结 结项", _WHEN) + " 完成日期 验收时间 验收日期",  # zh only
+            Kind(_read_date),
+            _combine("实际完成 完工 竣工 办结 结项", _WHEN) + " 完成日期 验收时间 验收日期",
         ),
         Column(
             "stage",
             "进展情况",
-            _build_choice(STAGES, _STAGE_WORDS),  # zh only
-            "项目状态 当前状态 状态 实施状态 项目进展 当前进展 进展 当前阶段 阶段 完成情况 "  # zh only
-            "实施情况 办理情况 推进情况 项目进度 实施进度 当前进度 进度 status",  # zh only
+            _build_choice(STAGES, _STAGE_WORDS),
+            "项目状态 当前状态 状态 实施状态 项目进展 当前进展 进展 当前阶段 阶段 完成情况 "
+            "实施情况 办理情况 推进情况 项目进度 实施进度 当前进度 进度 status",
             required=True,
         ),
-        Column("unit", "金额单位", kinds.choice({"元": "元", "万元": "万元"}, "")),  # zh only
+        Column("unit", "金额单位", kinds.choice({"元": "元", "万元": "万元"}, "")),
     ),
     most=5_000,
 )

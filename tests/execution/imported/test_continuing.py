@@ -1,0 +1,119 @@
+"""Running projects continue from their opening balances, and the records stay verifiable."""
+
+import io
+import re
+from datetime import timedelta
+
+import pytest
+
+from makers.ledgers import RUNNING, import_rows
+from makers.projects import SUPERVISOR, Works, credit
+from micro_projects.community.people.actions import keep_secret
+from micro_projects.execution.firms.actions import register_contractor
+from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.milestones import actions as milestones
+from micro_projects.execution.project import queries
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.ops.doctor import examine
+from micro_projects.verification.evidence import bundle
+from micro_projects.verification.verifying.command import verify
+from micro_projects.web.transactions import begin_write
+from support.founded import PASSWORD
+
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
+URL, CODE = "/imported-projects/FT-LH-2025-TZ001", "FT-LH-2026-TZ001"
+
+
+@pytest.fixture
+def works(inside, clock, founded):
+    made = Works(inside, clock, founded)
+    made.begin()
+    made.registered()
+    made.code = CODE
+    return made
+
+
+def sign_in(works, login):
+    client = works.app.test_client()
+    client.post("/sign-in", data={"login": login, "password": PASSWORD})
+    return client
+
+
+def confirm(works, login="finance", **changes):
+    terms = {
+        "contractor": credit(1),
+        "signed_on": "2025-04-01",
+        "ends_on": str(works.today() + timedelta(days=60)),
+    }
+    return sign_in(works, login).post(f"{URL}/confirm", data=terms | {"source": "own"} | changes)
+
+
+def assert_sound(works, folder):
+    works.pass_days(0.01)
+    assert examine(works.app) == []
+    for scope in (CODE, "FT-LH/2026"):
+        (folder / "bundle.zip").write_bytes(b"".join(bundle.make(scope)))
+        assert not verify(str(folder / "bundle.zip"), to=io.StringIO()).faults
+    client = sign_in(works, "officer")
+    page = client.get(f"/projects/{CODE}").text
+    assert "本系统没有公示或核实过" in page
+    for url in set(re.findall(r'href="(/[^"#?]*TZ001[^"#?]*)"', page)):
+        assert client.get(url, follow_redirects=True).status_code == 200, url
+
+
+@pytest.mark.each_database
+def test_runs_to_settlement_after_a_second_person_confirms(works, client, tmp_path):
+    import_rows(works.as_("officer"), RUNNING)
+    pool = ledger.balance(works.cycle_id, "pool")
+    assert URL in sign_in(works, "finance").get("/desk").text
+    assert confirm(works, "officer").status_code == 403
+    assert confirm(works, signed_on="2026-12-01").status_code == 422
+    assert confirm(works, retention="3").status_code == 303
+    assert confirm(works).status_code == 409
+    assert (works.project.state, ledger.balance(works.cycle_id, "pool")) == ("executing", pool)
+    assert CODE in sign_in(works, "resident05").get("/desk").text  # the call for supervisors
+    assert_sound(works, tmp_path)
+
+    works.seat(SUPERVISOR)
+    works.verified(1)
+    with pytest.raises(Refused):
+        works.requested("milestone", 35_001, 1)
+    works.paid("milestone", 35_000, 1).accepted().settled()
+    balances = ledger.balances(works.project.id)
+    assert (balances["paid"], balances["retention"]) == (Money.yuan(48_950), Money.yuan(1_050))
+    assert "50,000" in client.get(f"/library/{CODE}").text
+    works.evaluating().answered(0, 12).pass_days(40)
+    assert works.project.state == "closed_with_reservations"
+    assert_sound(works, tmp_path)
+    assert "48950.00" in client.get("/open-data/FT-LH/2026/projects.csv").text
+
+
+def test_a_project_without_a_contract_is_procured_here_from_this_years_budget(works, tmp_path):
+    import_rows(CLOCK_ACTOR, "莲花社区,凉亭翻新,工程,18000,,,,2025.12.1,待采购")
+    pool = ledger.balance(works.cycle_id, "pool")
+    assert confirm(works).status_code == 403
+    assert sign_in(works, "worker1").post(f"{URL}/vouch").status_code == 303
+    assert confirm(works, source="budget").status_code == 303
+    assert ledger.balance(works.cycle_id, "pool") == pool - Money.yuan(18_000)
+    works.seat(SUPERVISOR)
+    assert works.to_the_end().project.state == "settled"
+    assert_sound(works, tmp_path)
+
+
+def test_a_prepaid_contract_is_still_checked_by_people_without_ties(works, tmp_path):
+    import_rows(works.as_("worker1"), RUNNING.replace("15000", "50000").replace("实施中", "已签合同"))
+    confirm(works)
+    works.seat(SUPERVISOR)
+    works.executing().delivered(1).inspected(1)
+    with begin_write() as now:
+        keep_secret(works.as_("worker2").id, "phone", "13900139000")
+        register_contractor(works.as_("contractor1"), works.firm(1, phone="13900139000"), now)
+    milestone = queries.milestone(works.project.id, 1)
+    with pytest.raises(Refused, match="interest"), begin_write() as now:
+        milestones.verify(works.as_("worker2"), works.project, milestone, True, "", now)
+    with begin_write() as now:
+        milestones.verify(works.as_("worker1"), works.project, milestone, True, "", now)
+    assert works.accepted().settled().project.state == "settled"
+    assert_sound(works, tmp_path)

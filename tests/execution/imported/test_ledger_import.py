@@ -1,0 +1,73 @@
+"""A ledger is imported once, in the browser or on the command line, and its projects are marked."""
+
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from makers.ledgers import FINISHED, RUNNING, import_rows, write_ledger
+from micro_projects.demo.visitor import Page
+from micro_projects.execution.commands import projects
+from micro_projects.execution.imported import queries
+from micro_projects.kernel.actor import CLOCK_ACTOR
+from support.founded import PASSWORD
+
+pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
+URL = "/imported-projects"
+
+
+def sign_in(client, login):
+    client.post("/sign-in", data={"login": login, "password": PASSWORD})
+
+
+def test_the_command_adds_nothing_the_second_time():
+    command = ["import", str(Path(__file__).with_name("ledger.xlsx"))]
+    assert "would import 8" in CliRunner().invoke(projects, [*command, "--check"]).output
+    first = CliRunner().invoke(projects, [*command, "--by", "admin"]).output
+    assert "imported 8 projects (6 ended, 2 running)" in first
+    assert "budget ¥533,100.00, contracted ¥506,445.00, paid ¥319,181.00" in first
+    assert "imported 0 projects" in CliRunner().invoke(projects, command).output
+
+
+@pytest.mark.each_database
+def test_an_unknown_community_is_settled_and_the_project_is_listed(client, founded):
+    sign_in(client, "worker1")
+    asked = client.post(URL, data={"pasted": write_ledger(FINISHED.replace("莲花社区", "一站")).decode()})
+    assert asked.status_code == 422
+    form = next(one for one in Page(URL, 200, asked.text).forms if "reviewed" in one.values)
+    assert client.post(f"{URL}/confirm", data=form.values).status_code == 422
+    field = next(name for name, options in form.choices.items() if "莲花社区" in options)
+    preview = client.post(URL, data=form.values | {field: "莲花社区"})
+    assert not queries.count_all(founded.community)
+    assert (
+        client.post(f"{URL}/confirm", data=Page(URL, 200, preview.text).form("/confirm").values).status_code
+        == 303
+    )
+    client.inspect = False  # the price guidance is a fragment
+    for url in (
+        "/c/FT-LH/projects",
+        "/library",
+        "/library?q=坡道",
+        "/reports/FT-LH/2024",
+        "/c/FT-LH/costs?title=无障碍坡道",
+    ):
+        page = client.get(url).text
+        assert f"{URL}/FT-LH-2024-TZ001" in page, url
+        assert "未经本系统核实" in page, url
+
+
+def test_staff_import_only_into_their_own_community(client):
+    sign_in(client, "worker1")
+    other = write_ledger(FINISHED.replace("莲花", "桂园")).decode()
+    assert "对不上您可以导入的社区" in client.post(f"{URL}/confirm", data={"pasted": other}).text
+
+
+def test_a_changed_line_is_imported_only_after_withdrawal(client):
+    changed = RUNNING.replace("15000", "20000")
+    assert import_rows(CLOCK_ACTOR, RUNNING) == 1
+    assert import_rows(CLOCK_ACTOR, changed) == 0
+    assert import_rows(CLOCK_ACTOR, RUNNING.replace("2025.", "2023.")) == 1
+    sign_in(client, "worker1")
+    assert client.post(f"{URL}/FT-LH-2025-TZ001/withdraw", data={"reason": "已付写错了"}).status_code == 303
+    assert "TZ001" not in client.get("/c/FT-LH/projects").text
+    assert import_rows(CLOCK_ACTOR, changed) == 1

@@ -1,0 +1,77 @@
+"""Ledgers are read correctly or questioned; money is never guessed."""
+
+from decimal import Decimal
+from pathlib import Path
+
+import pytest
+
+from makers.ledgers import FINISHED, RUNNING, write_ledger
+from micro_projects.cli.validate_import import Asked, answer
+from micro_projects.execution.imported import reading
+from micro_projects.kernel.money import Money
+from micro_projects.tables import Choices
+
+
+def read(*rows, values=None, **options):
+    return reading.read_ledger(write_ledger(*rows, **options), Choices(values=values or {}))
+
+
+def test_previews_a_merged_ledger_in_yuan():
+    found = answer("projects", Path(__file__).with_name("ledger.xlsx").read_bytes(), Asked())
+    assert not found.faults
+    assert [row["进展情况"] for row in found.rows] == ["已完成"] * 6 + ["正在实施"] * 2
+    totals = [sum(Decimal(row[name]) for row in found.rows) for name in ("预算金额", "合同金额", "已支付")]
+    assert totals == [533_100, 506_445, 319_181]
+
+
+@pytest.mark.parametrize(
+    ("words", "stages"),
+    [
+        ("已完工结算", ["finished"]),
+        ("已完工（待验收）", ["acceptance"]),
+        ("完成60%", ["executing"]),
+        ("已取消", ["terminated"]),
+        ("未完成", []),
+        ("验收不合格", []),
+        ("暂停", []),
+    ],
+)
+def test_unclear_stages_are_asked_about(words, stages):
+    ledger = read(RUNNING.replace("实施中", words))
+    assert [entry.line.stage for entry in ledger.entries] == stages
+    assert [fault.value for fault in ledger.read.faults] == ([] if stages else [words])
+
+
+def test_small_amounts_without_a_unit_are_asked_about():
+    row = FINISHED.replace("125000", "12.5").replace("118750", "11.875")
+    assert [fault.key for fault in read(row).read.faults] == ["unit"]
+    assert read(row, values={"unit": {"": "万元"}}).entries[0].line.paid == Money.yuan(118_750)
+
+
+@pytest.mark.parametrize(
+    ("row", "message"),
+    [
+        (RUNNING.replace("15000", "55000"), reading.OVERPAID),
+        (RUNNING.replace("15000", "-15000"), reading.WRONG_AMOUNT),
+        (RUNNING.replace("2025.3.18", ""), reading.NO_YEAR),
+        (RUNNING.replace("有限公司", "13800138000"), reading.NOT_PUBLISHABLE),
+        (FINISHED, reading.REPEATED),
+    ],
+)
+def test_names_the_row_that_cannot_be_imported(row, message):
+    assert [(fault.line, fault.why) for fault in read(FINISHED, row).read.faults] == [(3, message)]
+
+
+def test_notes_what_it_fills_in_and_a_wrong_total():
+    headings = "2025年台账（截至2026年3月）\n社区,项目名称,预算（元）,状态"
+    ledger = read("莲花,购置座椅,3000,完成", ",书法班,2000,完成", "合计,,6000,", headings=headings)
+    assert [(one.community, one.line.kind, one.line.year) for one in ledger.entries] == [
+        ("莲花", "goods", 2025),
+        ("莲花", "service", 2025),
+    ]
+    assert {reading.KIND_GUESSED, reading.COMMUNITY_ABOVE, reading.TOTAL_DIFFERS} <= {
+        note.why for note in ledger.read.notes
+    }
+    assert [fault.why for fault in read("莲花,书法班,2000,进行中", headings=headings).read.faults] == [
+        reading.NO_PAID
+    ]
