@@ -63,14 +63,19 @@ nav:
       - 安装与设置:
           - admin/install.zh-CN.md
           - admin/first-setup.zh-CN.md
+          - admin/one-community.zh-CN.md
+          - admin/existing-projects.zh-CN.md
           - admin/rehearsal.zh-CN.md
   - Administrators:
       - admin/install.md
       - admin/first-setup.md
+      - admin/one-community.md
       - admin/rehearsal.md
       - admin/settings.md
       - admin/accounts.md
       - admin/imports.md
+      - admin/existing-projects.md
+      - admin/maps.md
       - admin/notifications.md
       - admin/backup-and-restore.md
       - admin/keys.md

@@ -22,6 +22,8 @@ def sign_in(client, login):
 
 def test_the_command_adds_nothing_the_second_time():
     command = ["import", str(Path(__file__).with_name("ledger.xlsx"))]
+    assert "--value '社区:桂园社区=NEW'" in CliRunner().invoke(projects, command).output
+    command += ["--value", "社区:桂园社区=香梅社区"]
     assert "would import 8" in CliRunner().invoke(projects, [*command, "--check"]).output
     first = CliRunner().invoke(projects, [*command, "--by", "admin"]).output
     assert "imported 8 projects (6 ended, 2 running)" in first
@@ -36,8 +38,7 @@ def test_an_unknown_community_is_settled_and_the_project_is_listed(client, found
     assert asked.status_code == 422
     form = next(one for one in Page(URL, 200, asked.text).forms if "reviewed" in one.values)
     assert client.post(f"{URL}/confirm", data=form.values).status_code == 422
-    field = next(name for name, options in form.choices.items() if "莲花社区" in options)
-    preview = client.post(URL, data=form.values | {field: "莲花社区"})
+    preview = client.post(URL, data=form.values | {"value_to": "莲花社区"})
     assert not queries.count_all(founded.community)
     assert (
         client.post(f"{URL}/confirm", data=Page(URL, 200, preview.text).form("/confirm").values).status_code
@@ -58,7 +59,7 @@ def test_an_unknown_community_is_settled_and_the_project_is_listed(client, found
 
 def test_staff_import_only_into_their_own_community(client):
     sign_in(client, "worker1")
-    other = write_ledger(FINISHED.replace("莲花", "桂园")).decode()
+    other = write_ledger(FINISHED.replace("莲花", "香梅")).decode()
     assert "对不上您可以导入的社区" in client.post(f"{URL}/confirm", data={"pasted": other}).text
 
 
