@@ -13,8 +13,10 @@ from micro_projects.ops.doctor import examine
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web import sole_community
+from support.ballot import stamp
 
 pytestmark = pytest.mark.integration
+REJECTION = {"outcome": "rejected", "answer": "到现场看过，是公共地方。"}
 CYCLE = f"{PLACE}-2026"
 
 
@@ -41,6 +43,16 @@ class Council(Town):
         self.sitting()
         self.people["officer"].submit(f"/c/{PLACE}/2026/open")
         self.see_through(f"{CYCLE}-C1")
+
+    def reject_by_panel(self, objection):
+        self.wait(2)
+        lot = re.search(r"/lots/[\w.-]+", self.people["worker"].get(objection).text)[0]
+        for witness in ("worker", "affairs"):
+            self.people[witness].submit(lot, number="385")
+        for member in (self.people[f"member{n}"] for n in range(1, 6)):
+            for step, fields in (("/acknowledge", {}), ("/vote", REJECTION)):
+                if member.get(objection).form(step):
+                    member.submit(objection, step, **fields)
 
     def file_objection(self, notice):
         resident = self.residents[2]
@@ -74,13 +86,11 @@ def test_from_an_empty_database_to_an_approved_project(app, clock, tmp_path):
 
     council.wait(1)
     resident, objection = council.file_objection(f"{CYCLE}-D2")
-    for decider, reply, fields in (
-        (approver, "/appeal", {"text": "请再到现场看看。"}),
-        (reviewer, "/accept", {}),
-    ):
-        decider.submit(objection, "/acknowledge")
-        decider.submit(objection, "/decide", outcome="rejected", answer="到现场看过，是公共地方。")
-        resident.submit(objection, reply, **fields)
+    council.reject_by_panel(objection)  # the only approver screened the proposal, and is recused
+    resident.submit(objection, "/appeal", text="请再到现场看看。")
+    reviewer.submit(objection, "/acknowledge")
+    reviewer.submit(objection, "/decide", **REJECTION)
+    resident.submit(objection, "/accept")
     council.see_through(f"{CYCLE}-D2")
     council.sitting()
     council.see_through(f"{CYCLE}-D3")
@@ -91,6 +101,7 @@ def test_from_an_empty_database_to_an_approved_project(app, clock, tmp_path):
     with app.app_context():
         assert projects.project(code).state == "funded"
         sole_community.forget()  # as in a process of its own
+        stamp(app.extensions["settings"].database_url)
         assert examine(app) == []
         (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make(f"{PLACE}/2026")))
     assert not verify(str(tmp_path / "bundle.zip"), to=io.StringIO()).faults

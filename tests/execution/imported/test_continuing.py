@@ -20,6 +20,7 @@ from micro_projects.ops.doctor import examine
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web.transactions import begin_write
+from support.ballot import stamp
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -52,6 +53,7 @@ def confirm(works, login="finance", **changes):
 
 def assert_sound(works, folder):
     works.pass_days(0.01)
+    stamp(works.app.extensions["settings"].database_url)
     assert examine(works.app) == []
     for scope in (CODE, "FT-LH/2026"):
         (folder / "bundle.zip").write_bytes(b"".join(bundle.make(scope)))

@@ -37,8 +37,9 @@ def test_an_unknown_community_is_settled_and_the_project_is_listed(client, found
     asked = client.post(URL, data={"pasted": write_ledger(FINISHED.replace("莲花社区", "一站")).decode()})
     assert asked.status_code == 422
     form = next(one for one in Page(URL, 200, asked.text).forms if "reviewed" in one.values)
-    assert client.post(f"{URL}/confirm", data=form.values).status_code == 422
-    preview = client.post(URL, data=form.values | {"value_to": "莲花社区"})
+    question = {name: form.values[name] for name in ("token", "value_column", "value_from")}
+    assert client.post(f"{URL}/confirm", data=question).status_code == 422
+    preview = client.post(URL, data=question | {"value_to": "莲花社区"})
     assert not queries.count_all(founded.community)
     assert (
         client.post(f"{URL}/confirm", data=Page(URL, 200, preview.text).form("/confirm").values).status_code
