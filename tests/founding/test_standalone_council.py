@@ -54,6 +54,11 @@ class Council(Town):
                 if member.get(objection).form(step):
                     member.submit(objection, step, **fields)
 
+    def import_project(self):
+        worker, ledger = self.people["worker"], "项目名称,年度,预算（元）,状态\n凉亭翻新,2026,18000,待采购"
+        worker.submit(worker.submit("/imported-projects", pasted=ledger), "/confirm")
+        self.people["finance"].submit(f"/imported-projects/{CYCLE}-TZ001", "/confirm", source="budget")
+
     def file_objection(self, notice):
         resident = self.residents[2]
         page = resident.get(f"/notices/{notice}/object")
@@ -96,6 +101,7 @@ def test_from_an_empty_database_to_an_approved_project(app, clock, tmp_path):
     council.see_through(f"{CYCLE}-D3")
     meeting = {"meeting_number": "1号", "meeting_on": f"{clock.at:%Y-%m-%d}"}
     approver.submit(f"/proposals/{code}/decision", approved="yes", reason="程序完备。", **meeting)
+    council.import_project()
     council.wait(1)
 
     with app.app_context():
@@ -112,7 +118,7 @@ def test_from_an_empty_database_to_an_approved_project(app, clock, tmp_path):
                 re.findall(r'<a [^>]*href="(/[^"#?.]*)"', browser.get(start).text), browser
             )
     mentions = {
-        url: re.findall(r".{0,9}(?:街道(?!平安办)|区专员).{0,9}", browser.get(url).text)
+        url: re.findall(r".{0,9}(?:街道(?!平安办)|区专员).{0,9}", browser.client.get(url).text)
         for url, browser in pages.items()
     }
     assert {url: found for url, found in mentions.items() if found} == {}

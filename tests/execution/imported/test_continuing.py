@@ -16,11 +16,10 @@ from micro_projects.execution.project import queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.ops.doctor import examine
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp
+from support.examined import findings
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -53,8 +52,7 @@ def confirm(works, login="finance", **changes):
 
 def assert_sound(works, folder):
     works.pass_days(0.01)
-    stamp(works.app.extensions["settings"].database_url)
-    assert examine(works.app) == []
+    assert findings() == []
     for scope in (CODE, "FT-LH/2026"):
         (folder / "bundle.zip").write_bytes(b"".join(bundle.make(scope)))
         assert not verify(str(folder / "bundle.zip"), to=io.StringIO()).faults
