@@ -21,6 +21,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, make_slug
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.tlog import merkle
+from micro_projects.proposals.pool.rules import CODE as POOL_CODE
 from micro_projects.verification.evidence.refusals import (
     BEFORE_REDACTION,
     NO_SIZE,
@@ -65,6 +66,7 @@ def scope(code: str) -> Scope:
         named = and_(Place.code == place, SubjectRow.code == f"{place}-{as_typed(year) or year}")
         rows = db.session.execute(query.where(SubjectRow.kind == "cycle", named)).all()
     else:
+        require(not POOL_CODE.fullmatch(code), NO_SUCH)  # it enters the log only with its batch
         kinds = ("proposal", "project")
         rows = db.session.execute(
             query.where(SubjectRow.code == code, SubjectRow.kind.in_(kinds)).order_by(SubjectRow.id)
