@@ -39,6 +39,7 @@ def test_late_proposal_waits_in_public_and_joins_the_next_batch(story, visits):
     receipt = visits.sends("resident01", form, **TEXT.columns() | {"estimate": "18000"}, send="1")
     assert "预计由2026年第2批办理" in visits.sees("resident01", receipt)
     assert TEXT.title in visits.sees("", "/c/FT-LH/pool")
+    visits.sees("", "/evidence/FT-LH-K1.zip", 404)
     for n in range(10, 16):
         visits.presses(f"resident{n}", "/proposals/FT-LH-K1", "/second")
     visits.presses(

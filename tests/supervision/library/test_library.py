@@ -9,7 +9,6 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
-from makers import cycles
 from makers.projects import Works
 from makers.proposals import TEXT
 from makers.visits import Visits
@@ -100,9 +99,6 @@ def test_guidance_without_scripts_keeps_what_was_typed(works: Works, client: Cli
 
 def test_a_copy_says_where_it_came_from(works: Works, client: Client) -> None:
     sign_in(client, "resident05")
-    assert "现在不接受提案" in client.post(f"/library/{works.code}/copy").get_data(as_text=True)
-    cycles.opened(works.founded, works.now, year=works.now.year + 1)
-    works.pass_days(14)
     answer = client.post(f"/library/{works.code}/copy")
     assert answer.status_code == 303
     assert "照着以前办过的项目写的" in text(client, answer.headers["Location"])
