@@ -26,6 +26,8 @@ class BrowserVisitor(Visitor):
         return self.read(self.tab.goto(str(self.client.base_url.join(path))))
 
     def send(self, page, action="", files=None, **fields):
+        if page.url != self.tab.url:
+            page = self.get(page.url)
         wanted = page.form(action, frozenset(fields) | frozenset(files or ()))
         form = self.tab.locator("form").nth(page.forms.index(wanted))
         button = form.locator("button[type=submit]:visible").first

@@ -121,9 +121,8 @@ def test_a_variation_beyond_the_limit_changes_the_procedure(
     works = Works(app, clock, founded).begin(Pack(procedure="simplified")).born(Money.yuan(20_000))
     with begin_write():
         works.project.simplified = True  # the maker skips screening
-    works.registered(1, 2, 3).procuring().quoted(contractor1=19_000).opened().awarded().contracted(
-        amount=19_000
-    ).executing()
+    works.registered(1, 2, 3).procuring().quoted(contractor1=19_000).awarded()
+    works.contracted(amount=19_000).executing()
     milestone = db.session.scalars(select(Milestone)).first()
     with begin_write() as now:
         variations.propose_variation(
