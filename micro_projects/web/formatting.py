@@ -95,6 +95,13 @@ def format_spoken_money(value: Money | None, *, lang: str | None = None) -> str:
     return f"{plain.replace('¥', '')}元"  # zh only
 
 
+def format_rough_money(value: Money, *, lang: str | None = None) -> str:
+    """Format a headline amount. One that cannot be said briefly is rounded and marked so: ``约36.55万元``."""
+    rounded = Money((value.fen + 50_00) // 100_00 * 100_00) if value >= Money.yuan(10_000) else value
+    about = "" if rounded == value else "约" if (lang or language()) == "zh" else "≈"  # zh only
+    return about + format_spoken_money(rounded, lang=lang)
+
+
 def build_tel_url(text: str) -> str:
     """Return a ``tel:`` URL for the first phone number in `text`, or "" if there is none."""
     # A space after five or more digits separates two numbers; after fewer, the groups of one.
@@ -118,6 +125,7 @@ def init(app: Flask) -> None:
     app.add_template_filter(get_place_name, "named")
     app.add_template_filter(money, "money")
     app.add_template_filter(format_spoken_money, "spoken")
+    app.add_template_filter(format_rough_money, "roughly")
     app.add_template_filter(build_tel_url, "tel_url")
     app.add_template_filter(change, "change")
     app.add_template_filter(moment, "moment")

@@ -76,6 +76,7 @@ function page(list) {
   pager.append(before, next);
   show(0); // first: where it fails, the whole list stays
   list.classList.add("easy-one");
+  list.parentElement.querySelector("legend").classList.add("hidden"); // `where` has the number of projects
   list.before(where);
   list.after(pager);
 }

@@ -3,7 +3,7 @@
 import pytest
 
 from micro_projects.kernel.money import Money
-from micro_projects.web.formatting import build_tel_url, format_spoken_money
+from micro_projects.web.formatting import build_tel_url, format_rough_money, format_spoken_money
 
 
 @pytest.mark.parametrize(
@@ -33,3 +33,8 @@ def test_a_sum_is_shortened_but_never_rounded(fen, chinese, english):
 )
 def test_the_first_number_is_dialled(written, url):
     assert build_tel_url(written) == url
+
+
+def test_a_rounded_headline_says_so():
+    said = [format_rough_money(Money(fen), lang="zh") for fen in (365_550_28, 200_000_00, 40_50)]
+    assert said == ["约36.56万元", "20万元", "40.50元"]

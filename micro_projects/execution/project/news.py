@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from flask_babel import gettext as _
 from sqlalchemy import select
 from sqlalchemy.orm import load_only
@@ -24,5 +26,10 @@ def list_news(project: Project) -> list[dict[str, str]]:
         .order_by(LogEntry.index.desc())
         .limit(LATEST)
     )
-    news = [{"when": day(entry.issued_at), "title": sentence(entry)} for entry in db.session.scalars(query)]
+    # On its own page, the project need not be named in every sentence.
+    name = re.compile(f" ?{re.escape(project.code)} ?[“《]{re.escape(project.title)}[”》]")
+    news = [
+        {"when": day(entry.issued_at), "title": name.sub("", sentence(entry))}
+        for entry in db.session.scalars(query)
+    ]
     return news or [{"when": day(project.born_at), "title": _("已立项")}]

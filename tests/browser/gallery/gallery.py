@@ -17,7 +17,12 @@ from babel.messages.pofile import read_po
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from micro_projects.kernel.money import Money
-from micro_projects.web.formatting import build_tel_url, format_spoken_money, get_place_name
+from micro_projects.web.formatting import (
+    build_tel_url,
+    format_rough_money,
+    format_spoken_money,
+    get_place_name,
+)
 from micro_projects.web.i18n.locale import in_english
 from tests.browser.gallery.samples import samples
 
@@ -82,7 +87,12 @@ def environment(lang: str = "zh") -> Environment:
         newstyle=True,
     )
     jinja.filters |= {"money": str, "day": show_day, "moment": show_moment, "last_minute": show_last_minute}
-    jinja.filters |= {"named": get_place_name, "spoken": format_spoken_money, "tel_url": build_tel_url}
+    jinja.filters |= {
+        "named": get_place_name,
+        "spoken": format_spoken_money,
+        "roughly": format_rough_money,
+        "tel_url": build_tel_url,
+    }
     jinja.globals |= {
         "url_for": lambda endpoint, **_: "/" + endpoint.replace(".", "/"),
         "csp_nonce": lambda: "n",
