@@ -370,7 +370,7 @@ def test_its_page_awaits_a_report_only_of_what_was_decided(
     set_up(council, waiting, may=("free",))
     council.convene("楼道", committee=True)
     if how == "nobody came":
-        council.pass_days(5)
+        council.pass_days(14)
     else:
         council.open(7)
         council.open_item()

@@ -191,7 +191,7 @@ def test_pages_stay_within_the_query_budget(council, waiting):
 
 @pytest.mark.integration
 def test_notice_runs_from_confirmation_and_verifies(council, tmp_path):
-    story, proposal = resolving.priced(council)
+    _, proposal = resolving.priced(council)
     findings = run_checks()  # the builder opens the cycle without a session
     assert became_due_after("proposal.advance", proposal.id, proposal.state_since - timedelta(seconds=1))
     hold_on_paper(council)
@@ -203,4 +203,4 @@ def test_notice_runs_from_confirmation_and_verifies(council, tmp_path):
     assert proposal.state == "advanced"
     assert notices.newest(proposal.id, "D2")[0].posted_at == council.now
     assert run_checks() == findings
-    assert resolving.faults(council, story.cycle.code, tmp_path) == []
+    assert resolving.faults(council, "FT-LH/2026", tmp_path) == []
