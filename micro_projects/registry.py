@@ -44,7 +44,7 @@ PACKAGES = {
     "evidence": "verification.evidence",
     "neighbourhood": "neighbourhood",
     "counter": "counter",
-    "bulk": "bulk",
+    "bulk": "bulk_work",
     "founding": "founding",
     "reports": "reports",
     "monitoring": "monitoring",

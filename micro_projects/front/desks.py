@@ -8,7 +8,7 @@ from typing import Any
 from flask import current_app
 from flask_babel import gettext as _
 
-from micro_projects.bulk.links import list_task_links
+from micro_projects.bulk_work.links import list_task_links
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places import queries as places
 from micro_projects.front import queries

@@ -51,7 +51,8 @@ SAME = tuple(
 )
 """Synonym groups: searching for one word finds the others."""
 _ASKING = re.compile(
-    "请问|我想|我要|怎么办|怎么样|怎么|怎样|咋办|如何|为什么|什么时候|[去在到]?哪[里儿]|该?找谁|归?谁管|有没有|能不能|可以|[吗呢?]"  # zh only
+    "请问|我想|我要|怎么办|怎么样|怎么|怎样|咋办|如何|为什么|什么时候|"  # zh only
+    "[去在到]?哪[里儿]|该?找谁|归?谁管|有没有|能不能|可以|[吗呢?]"  # zh only
 )
 _FILLER = re.compile("坏了|我们|我家|[的了]")  # zh only
 MOST_WAYS = 8

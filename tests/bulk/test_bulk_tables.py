@@ -11,7 +11,7 @@ from makers import conditions, cycles
 from makers.pictures import picture
 from makers.pressing import Person
 from makers.proposals import OTHER, TEXT, Story
-from micro_projects.bulk.links import TABLES
+from micro_projects.bulk_work.links import TABLES
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.cycles.pack import Pack
 from micro_projects.deliberation.discussion.opinions import queries as opinions
@@ -116,7 +116,7 @@ def test_each_table_needs_its_own_permission(app, seconded):
 
 
 def test_long_table_is_paginated(app, seconded, monkeypatch):
-    monkeypatch.setattr("micro_projects.bulk.table.MAX_ROWS", 1)
+    monkeypatch.setattr("micro_projects.bulk_work.table.MAX_ROWS", 1)
     officer = Person(app, "officer")
     officer.press(officer.follow(URL + "screening", "后面还有1件"), SUBMIT)
     assert list_audited("proposal.screen_in") == [seconded[1].id]

@@ -10,8 +10,8 @@ from flask_babel import lazy_gettext as _l
 from wtforms import BooleanField, DateField, FormField, SelectField, StringField, TextAreaField
 from wtforms.validators import Optional
 
-from micro_projects.bulk.proposal_table import ProposalTable
-from micro_projects.bulk.table import EMPTY_ROW, Column, RowForm, build_choices
+from micro_projects.bulk_work.proposal_table import ProposalTable
+from micro_projects.bulk_work.table import EMPTY_ROW, Column, RowForm, build_choices
 from micro_projects.community.files.forms import UploadField
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.proposals.conditions import actions, queries, rules

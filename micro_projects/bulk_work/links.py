@@ -10,12 +10,12 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select, union_all
 
-from micro_projects.bulk.approval import ApprovalTable
-from micro_projects.bulk.conditions import ConditionTable
-from micro_projects.bulk.opinions import OpinionTable
-from micro_projects.bulk.posting import PostingTable
-from micro_projects.bulk.screening import ScreeningTable
-from micro_projects.bulk.table import BulkTable
+from micro_projects.bulk_work.approval import ApprovalTable
+from micro_projects.bulk_work.conditions import ConditionTable
+from micro_projects.bulk_work.opinions import OpinionTable
+from micro_projects.bulk_work.posting import PostingTable
+from micro_projects.bulk_work.screening import ScreeningTable
+from micro_projects.bulk_work.table import BulkTable
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Notice

@@ -10,8 +10,8 @@ from flask_babel import lazy_gettext as _l
 from wtforms import SelectField, StringField
 from wtforms.validators import Optional
 
-from micro_projects.bulk.proposal_table import ProposalTable
-from micro_projects.bulk.table import EMPTY_ROW, Column, RowForm, build_choices
+from micro_projects.bulk_work.proposal_table import ProposalTable
+from micro_projects.bulk_work.table import EMPTY_ROW, Column, RowForm, build_choices
 from micro_projects.deliberation.discussion.opinions import queries, rules
 from micro_projects.deliberation.discussion.opinions.actions import Given, give_opinion
 from micro_projects.deliberation.discussion.opinions.forms import GivenForm, ItemsField

@@ -8,8 +8,8 @@ from typing import Any
 from flask import render_template, request, url_for
 from sqlalchemy import select
 
-from micro_projects.bulk.blueprint import bp
-from micro_projects.bulk.links import TABLES, list_batch_links
+from micro_projects.bulk_work.blueprint import bp
+from micro_projects.bulk_work.links import TABLES, list_batch_links
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.rules import NO_CYCLE

@@ -9,7 +9,7 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from micro_projects.bulk.table import BulkTable, Row, RowForm
+from micro_projects.bulk_work.table import BulkTable, Row, RowForm
 from micro_projects.disclosure.boards.queries import boards
 from micro_projects.disclosure.desk_queries import at_board
 from micro_projects.disclosure.forms import ReportPosted

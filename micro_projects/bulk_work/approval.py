@@ -10,8 +10,8 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from wtforms import SelectField, StringField
 
-from micro_projects.bulk.proposal_table import ProposalTable
-from micro_projects.bulk.table import Column, RowForm, build_choices
+from micro_projects.bulk_work.proposal_table import ProposalTable
+from micro_projects.bulk_work.table import Column, RowForm, build_choices
 from micro_projects.deliberation.discussion.opinions.queries import in_force
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
