@@ -6,6 +6,7 @@ from html import unescape
 import pytest
 
 from makers.projects import Works
+from micro_projects.community.places import queries as places
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -79,7 +80,7 @@ def test_projects_of_all_years_with_imported_ones(inside, clock, founded, client
     few = count_queries(client, "/", PROJECTS, "/c/FT-LH/2026/projects")
     works.born(Money.yuan(30_000), "works", "resident02", "坡道扶手")
     old = {f"旧路灯{n}": 1_000 * (1 + n % 3) for n in range(32)}
-    import_finished(founded.community, old)
+    import_finished(places.community("FT-LH"), old)
 
     assert count_queries(client, *few) == few
     assert read_titles(client, PROJECTS) == ["花园座椅", "坡道扶手", *old]
