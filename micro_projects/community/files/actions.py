@@ -49,6 +49,7 @@ def attach_file(
         sha256=prepared.sha256,
         width=prepared.width,
         height=prepared.height,
+        perceptual_hash=prepared.perceptual_hash,
         alt=alt.strip()[: rules.ALT_CHARACTERS],
         public=public,
         uploaded_at=now,
@@ -77,6 +78,7 @@ def unseal(row: File) -> None:
 def destroy(row: File) -> None:
     """Erase a redacted file's description now and its content after commit; the daily sweep removes any leftovers."""
     row.alt, row.sealed_alt, token = rules.DESTROYED_ALT, "", row.token
+    row.perceptual_hash = ""
 
     def remove() -> None:
         """Delete the destroyed file's content from the storage, ignoring storage errors."""

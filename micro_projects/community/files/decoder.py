@@ -15,6 +15,7 @@ if __name__ == "__main__" and hasattr(sys, "set_lazy_imports_filter"):
 import ctypes
 import errno
 import json
+import math
 import os
 import resource
 import struct
@@ -22,11 +23,15 @@ import warnings
 from contextlib import suppress
 from importlib import import_module
 from io import BytesIO
+from operator import mul
 from typing import IO, Any
 
 from PIL import ExifTags, Image, ImageOps
 
 JPEG_QUALITY = 82
+HASH_SIDE, HASH_FREQUENCIES = 32, 12
+HASH_MARGINS = (0, 0.03, 0.06, 0.09)
+"""The shares cut from each edge before hashing, so that a cropped copy matches one of the hashes."""
 PLUGINS = {
     "JPEG": ("MpoImagePlugin", "TiffImagePlugin"),
     "PNG": ("TiffImagePlugin",),
@@ -108,7 +113,32 @@ def decode_image(stream: IO[bytes], job: dict[str, Any]) -> tuple[dict[str, Any]
     widths = [min(width, picture.width) for width in job["widths"]]
     encoded = {width: _encode_jpeg(picture, width) for width in set(widths)}
     files = [encoded[width] for width in widths]
-    return {"exif": exif, "size": picture.size, "lengths": [len(file) for file in files]}, files
+    lengths = [len(file) for file in files]
+    return {"exif": exif, "size": picture.size, "lengths": lengths, "hash": hash_picture(picture)}, files
+
+
+def hash_picture(picture: Image.Image) -> str:
+    """Return space-separated perceptual hashes of the picture, its crops and its mirror image; "" if it is blank."""
+    side = 4 * HASH_SIDE
+    grey = picture.resize((side, side), Image.Resampling.BOX).convert("L")
+    if max(grey.tobytes()) - min(grey.tobytes()) < 8:
+        return ""
+    views = [ImageOps.crop(grey, round(side * margin)) for margin in HASH_MARGINS]
+    return " ".join(_compute_phash(view) for view in (*views, ImageOps.mirror(grey)))
+
+
+def _compute_phash(grey: Image.Image) -> str:
+    """Return a 144-bit pHash in hex: which low frequencies of the cosine transform are above their median."""
+    pixels = grey.resize((HASH_SIDE, HASH_SIDE), Image.Resampling.LANCZOS).tobytes()
+    rows = [pixels[start : start + HASH_SIDE] for start in range(0, len(pixels), HASH_SIDE)]
+    waves = [
+        [math.cos(math.pi * frequency * (x + 0.5) / HASH_SIDE) for x in range(HASH_SIDE)]
+        for frequency in range(1, HASH_FREQUENCIES + 1)
+    ]
+    columns = [[sum(map(mul, wave, row)) for row in rows] for wave in waves]
+    weights = [sum(map(mul, wave, column)) for column in columns for wave in waves]
+    middle = sorted(weights)[len(weights) // 2]
+    return f"{sum((weight >= middle) << bit for bit, weight in enumerate(weights)):036x}"
 
 
 def _read_exif(image: Image.Image) -> dict[str, Any]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import logging
 import os
+import re
 import selectors
 import signal
 import subprocess  # nosec B404
@@ -36,6 +37,7 @@ MAX_ANSWER_BYTES = 64 * 1024**2
 _SLOTS = BoundedSemaphore(2)
 """How many decoders a web worker runs side by side: each may need several hundred megabytes."""
 _REFUSALS = {"too_many_pixels": rules.TOO_MANY_PIXELS, "unreadable": rules.NOT_A_PHOTO}
+_HASHES = re.compile(r"([0-9a-f]{36}( [0-9a-f]{36}){0,7})?")
 _log = logging.getLogger(__name__)
 
 
@@ -47,6 +49,7 @@ class DecodedPhoto:
     width: int
     height: int
     exif: Mapping[str, Any]
+    perceptual_hash: str = ""
 
 
 def decode_photo(body: bytes) -> DecodedPhoto:
@@ -64,7 +67,10 @@ def decode_photo(body: bytes) -> DecodedPhoto:
         all_jpeg = all(rules.detect_image_format(file) == "JPEG" for file in files.values())
         if not (all_jpeg and start == len(rest) and 0 < width < 2**31 and 0 < height < 2**31):
             raise ValueError("not the JPEG files that were asked for")
-        return DecodedPhoto(files, *rules.shown_size(width, height, rules.WIDTHS[-1]), dict(answer["exif"]))
+        if not _HASHES.fullmatch(hashes := answer.get("hash", "")):
+            raise ValueError("not a perceptual hash")
+        size = rules.shown_size(width, height, rules.WIDTHS[-1])
+        return DecodedPhoto(files, *size, dict(answer["exif"]), hashes)
     except (KeyError, TypeError, ValueError, OverflowError) as error:
         raise _report_failure(repr(error)) from error
 

@@ -13,6 +13,7 @@ from datetime import datetime, timedelta
 from flask import current_app
 
 from micro_projects.community.files import queries, storage
+from micro_projects.community.files.hashing import HASH_PHOTOS
 from micro_projects.community.journal import queries as journal
 from micro_projects.db.transactions import once_written
 from micro_projects.kernel.jobs import Due, Job
@@ -81,4 +82,4 @@ def _before() -> float:
     return time.time() - OLD
 
 
-JOBS = (Job("files.sweep", unnamed, sweep, ahead=_listed),)
+JOBS = (Job("files.sweep", unnamed, sweep, ahead=_listed), HASH_PHOTOS)

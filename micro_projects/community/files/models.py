@@ -2,7 +2,7 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey
+from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
@@ -15,6 +15,7 @@ XML = "application/xml"
 OFD = "application/ofd"
 SUFFIXES = {DOCUMENT: "pdf", WORKBOOK: "xlsx", XML: "xml", OFD: "ofd"}
 """File extensions of the media types that are stored unchanged."""
+_UNHASHED = text("perceptual_hash IS NULL AND width IS NOT NULL")
 
 
 class File(Base):
@@ -25,6 +26,7 @@ class File(Base):
         CheckConstraint(f"media IN ({', '.join(repr(one) for one in (PHOTO, *SUFFIXES))})", name="media"),
         CheckConstraint("alt <> ''", name="alt"),
         CheckConstraint("(media = 'image/jpeg') = (width IS NOT NULL)", name="width"),
+        Index("ix_file_unhashed", "id", sqlite_where=_UNHASHED, postgresql_where=_UNHASHED),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -49,6 +51,8 @@ class File(Base):
     uploaded_at: Mapped[datetime]
     sealed_alt: Mapped[str | None]
     """The original `alt` of a redacted file; "" once destroyed, None if not redacted."""
+    perceptual_hash: Mapped[str | None]
+    """See `decoder.hash_picture`. Empty for a blank, lost or destroyed photo; None if not computed."""
 
     @property
     def is_withheld(self) -> bool:

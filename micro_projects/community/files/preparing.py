@@ -10,7 +10,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from io import BytesIO
 from typing import IO, Any
 from zipfile import BadZipFile, ZipFile
@@ -37,6 +37,7 @@ class Prepared:
 
     A row may reference it by now, so only the daily sweep may delete it.
     """
+    perceptual_hash: str | None = None
 
     def known(self) -> dict[str, str | int | None]:
         """Serialise the upload's details for a form to carry to its next submission."""
@@ -73,7 +74,8 @@ def prepare_with_exif(stream: IO[bytes]) -> tuple[Prepared, exif.Told]:
         return _stored(DOCUMENT, {"document": body}, body), exif.NOTHING
     photo = decoding.decode_photo(body)
     largest = photo.files[str(rules.WIDTHS[-1])]
-    return _stored(PHOTO, photo.files, largest, photo.width, photo.height), exif.parse_tags(photo.exif)
+    stored = _stored(PHOTO, photo.files, largest, photo.width, photo.height)
+    return replace(stored, perceptual_hash=photo.perceptual_hash), exif.parse_tags(photo.exif)
 
 
 def prepare_photo(stream: IO[bytes]) -> Prepared:
@@ -122,7 +124,8 @@ def prepare_as(media: str, body: bytes) -> Prepared:
 def prepare_copy(photo: File) -> Prepared:
     """Copy a stored photo to a new token, for another subject. Raises `FileNotFoundError` if it is lost."""
     pictures = {str(width): storage.read(photo.token, str(width)) for width in rules.WIDTHS}
-    return _stored(PHOTO, pictures, pictures[str(rules.WIDTHS[-1])], photo.width, photo.height)
+    stored = _stored(PHOTO, pictures, pictures[str(rules.WIDTHS[-1])], photo.width, photo.height)
+    return replace(stored, perceptual_hash=photo.perceptual_hash)
 
 
 def discard(*prepared: Prepared | None) -> None:
