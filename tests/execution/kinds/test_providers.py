@@ -42,6 +42,7 @@ def test_an_officer_invites_a_social_organisation_that_opens_its_own_account(for
         officer.send(page, "/activation-code")
 
 
+@pytest.mark.integration
 def test_staff_act_for_a_provider_only_while_the_officer_allows_it(works, forms):
     works.to_execution()
     with pytest.raises(Stuck, match="403"):

@@ -6,11 +6,13 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
 
+from makers.objecting import Objecting, newest
 from makers.projects import SUPERVISOR, Works
 from micro_projects.demo import small_purchase
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Stuck
 from micro_projects.execution.bank import queries as bank
+from micro_projects.execution.ending.termination_actions import terminate
 from micro_projects.execution.payments import actions as payments
 from micro_projects.execution.project import queries
 from micro_projects.execution.purchases.actions import can_purchase
@@ -26,6 +28,7 @@ pytestmark = pytest.mark.founded
 COST = Money.yuan(6_000)
 
 
+@pytest.mark.integration
 @pytest.mark.each_database
 def test_a_tea_party_is_settled_in_twelve_staff_submissions(works, forms):
     works.overseen = False
@@ -151,3 +154,42 @@ def test_goods_are_rectified_and_a_corrected_claim_is_what_gets_paid(works, form
     assert line.is_ready
     assert line.amount == account.paid
     assert findings() == []
+
+
+@pytest.mark.integration
+def test_an_upheld_objection_repeats_the_acceptance_before_anything_is_paid(works, forms):
+    works.born(COST, "service")
+    forms.record_purchase()
+    forms.cosign()
+    forms.submit("officer", "/acceptance/accept")
+    people = Objecting(works)
+    people.decides(
+        people.takes_up(people.objects("resident05", newest(works.project, "E3"), works.code)), "procedure"
+    )
+    db.session.rollback()
+    assert works.project.state == "acceptance"
+    assert "公示期满后才能报销" in forms.open("finance", "/payments/1").text
+    forms.cosign()
+    forms.submit("officer", "/acceptance/accept")
+    works.pass_days(14)
+    forms.submit("finance", "/purchase/settle")
+    assert queries.settlement(works.project.id).paid == Money.yuan(5_800)
+    assert findings() == []
+
+
+@pytest.mark.integration
+def test_a_terminated_purchase_returns_all_its_money(works, forms):
+    works.born(COST, "service")
+    forms.record_purchase()
+    forms.submit("officer", "/payments/1/return", reason="活动没有办。")
+    works.terminating()
+    with begin_write() as now:
+        assert terminate(works.as_("officer"), works.project, now).remainder == COST
+    assert not queries.waits(works.project.id)
+    assert findings() == []
+    with begin_write():
+        columns = "project_id, payment_id, seller, title, number, issued_on, amount, file_id"
+        db.session.execute(
+            text(f"INSERT INTO purchase_receipt ({columns}) SELECT {columns} FROM purchase_receipt")
+        )
+    assert findings() == [f"project {works.code}: payment 1 differs from its receipts"]
