@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from micro_projects.community.people.actions import hash_password
-from micro_projects.demo import batches, listing, neighbours, resolving, side_by_side, stations
+from micro_projects.demo import batches, listing, neighbours, resolving, side_by_side, stations, tea_party
 from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN, ZHUYUAN, Cast
 from micro_projects.demo.founding import found, found_another
 from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS, ZHUYUAN_IDEAS
@@ -34,13 +34,23 @@ def play(stage: Stage, present: datetime) -> None:
 
 
 def play_last_year(stage: Stage, present: datetime) -> None:
-    """Create the district and simulate Lianhua's complete previous cycle."""
+    """Create the district and simulate Lianhua's previous cycle and, if the year has room, Meilin's tea party."""
     password = hash_password(stage.password)
     with stage.app.app_context(), begin_write() as at:
         found(at, password)
         for one in (GUIYUAN, MEILIN, ZHUYUAN):
             found_another(one, at, password)
-    Year(stage, _began(LIANHUA, present).year - 1).play()
+    start, year = stage.clock.at, _began(LIANHUA, present).year - 1
+    stories: list[tuple[Cast, datetime, side_by_side.Story]] = [
+        (LIANHUA, start, lambda part: Year(part, year).play())
+    ]
+    if (
+        (start + tea_party.LEAD_TIME).astimezone(ZONE).year
+        == start.astimezone(ZONE).year
+        < _began(MEILIN, present).year
+    ):
+        stories.append((MEILIN, start, tea_party.play))
+    side_by_side.play(stage, stories)
 
 
 def play_this_year(stage: Stage, present: datetime) -> None:

@@ -19,9 +19,11 @@ ANSWERS = 12
 """How many of the drawn residents answer online."""
 
 
-def evaluate(stage: Stage, works: Sequence[Work], lessons: Mapping[str, str]) -> None:
+def evaluate(
+    stage: Stage, works: Sequence[Work], lessons: Mapping[str, str], caller: str = "worker1"
+) -> None:
     """Demo step: draw respondents, collect evaluations over three channels, wait for the projects to close and
-    record lessons.
+    record lessons. `caller` is the worker who telephones.
     """
     draw(stage, works)
     stage.until(lambda: state(stage, works[-1].code) == "evaluating", 60, "residents are asked")
@@ -33,7 +35,7 @@ def evaluate(stage: Stage, works: Sequence[Work], lessons: Mapping[str, str]) ->
                 f"{base}/evaluate", solved="yes" if good else "no", satisfaction="5" if good else "3"
             )
         if n == 0:
-            _by_telephone(stage, base)
+            _by_telephone(stage, base, caller)
             _on_paper(stage, work.code)
         stage.step("X10", "抽签请来的居民评价", f"{base}/evaluation")
     done = ("closed", "closed_with_reservations")
@@ -78,11 +80,11 @@ def _drawn(stage: Stage, code: str) -> list[str]:
         return [part for part in parts if part.startswith("resident")]
 
 
-def _by_telephone(stage: Stage, base: str) -> None:
+def _by_telephone(stage: Stage, base: str, caller: str) -> None:
     """Demo step: record two evaluations collected by telephone."""
-    page = stage.by("worker1").submit(f"{base}/evaluation/asked", "/call")
+    page = stage.by(caller).submit(f"{base}/evaluation/asked", "/call")
     for _ in range(2):
-        page = stage.by("worker1").send(page, "/note", solved="yes", satisfaction="4")
+        page = stage.by(caller).send(page, "/note", solved="yes", satisfaction="4")
     stage.step("X10", "社区工作者打电话问没有回答的人", page)
 
 

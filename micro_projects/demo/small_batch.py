@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 
 from micro_projects.demo import proposing
+from micro_projects.demo.ideas import Idea
 from micro_projects.demo.pictures import picture
 from micro_projects.demo.small_ideas import SMALL_IDEAS, VENUE
 from micro_projects.demo.stage import Stage
@@ -21,31 +23,37 @@ _MINUTE = "%Y-%m-%dT%H:%M"
 
 
 class SmallBatch:
-    """A new community's first batch, under the rules that the planning form offers. The stage begins at `START`."""
+    """A new community's first batch, under the rules that the planning form offers."""
 
-    def __init__(self, stage: Stage) -> None:
-        """Prepare the script for the community of `stage`."""
+    def __init__(self, stage: Stage, cut_off: date = CUT_OFF, ideas: Sequence[Idea] = SMALL_IDEAS) -> None:
+        """Prepare the script for the community of `stage`, whose clock should stand at 09:00."""
+        self.start, self.cut_off, self.ideas = stage.clock.at.astimezone(ZONE), cut_off, ideas
         self.stage = stage
         self.place = stage.cast.code
-        self.code = f"{self.place}-{START.year}"
-        self.base = f"/c/{self.place}/{START.year}"
+        self.code = f"{self.place}-{self.start.year}"
+        self.base = f"/c/{self.place}/{self.start.year}"
         self.proposals: list[str] = []
 
     def open_year(self) -> None:
         """Adopt and disclose the year's rules (C1)."""
         stage, moderator = self.stage, self.stage.by("moderator")
-        plan = moderator.submit(f"/c/{self.place}/cycles/new", proposing_to=CUT_OFF.isoformat(), preview="1")
+        plan = moderator.submit(
+            f"/c/{self.place}/cycles/new",
+            year=str(self.start.year),
+            proposing_to=self.cut_off.isoformat(),
+            preview="1",
+        )
         moderator.send(plan, confirm="1")
-        starts_at = START + timedelta(days=3, hours=6)
+        starts_at = self.start + timedelta(days=3, hours=6)
         self._record_meeting(self._call_session(starts_at), starts_at)
         stage.step("C1", "启动年度工作，实施细则公示", stage.by("officer").submit(f"{self.base}/open"))
         proposing.see_through(stage, f"{self.code}-C1")
 
     def collect_proposals(self) -> None:
-        """Have ten residents propose and five neighbours support each, then advance to the Monday after the cut-off."""
-        stage, last_morning = self.stage, midnight(CUT_OFF, ZONE) + timedelta(hours=9)
+        """Have residents propose and five neighbours support each, then advance to the Monday after the cut-off."""
+        stage, last_morning = self.stage, midnight(self.cut_off, ZONE) + timedelta(hours=9)
         stage.go(last_morning)
-        for number, idea in enumerate(SMALL_IDEAS, 1):
+        for number, idea in enumerate(self.ideas, 1):
             code = proposing.propose(stage, self.base, f"resident{number:02d}", idea)
             proposing.second(stage, code, [f"resident{n}" for n in range(11, 16)])
             self.proposals.append(code)
@@ -54,7 +62,7 @@ class SmallBatch:
     def decide(self) -> None:
         """Take the proposals through screening, both sessions and the three notices to approval (P4–P14)."""
         stage, officer = self.stage, self.stage.by("officer")
-        prices = {f"{self.proposals[1]}-price": "4500"}
+        prices = {f"{code}-price": "4500" for code in self.proposals[1:2]}
         page = officer.submit(f"/bulk/{self.code}/screening", "/screening", None, **prices)
         stage.step("P4", "一张表登记初审、可行性和价格", page)
         stage.step("P8", "提议公开生效，议事会商议", self._meet_after("D1"))
@@ -63,7 +71,9 @@ class SmallBatch:
         stage.step("P13", "决议公开生效", proposing.see_through(stage, f"{self.code}-D3"))
         stage.to_hour(15)
         page = officer.submit(
-            f"/bulk/{self.code}/approval", meeting_number="街办纪〔2026〕21号", meeting_on=self._today()
+            f"/bulk/{self.code}/approval",
+            meeting_number=f"街办纪〔{self.start.year}〕21号",
+            meeting_on=self._today(),
         )
         stage.step("P14", "一张表审定立项", page)
 

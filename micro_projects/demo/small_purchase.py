@@ -16,7 +16,7 @@ EXPENSES = (("街坊茶点铺", "茶叶、点心和水果", 62), ("青禾文体�
 """Seller, purpose and percentage of the approved amount."""
 
 
-def settle(stage: Stage, code: str) -> None:
+def settle(stage: Stage, code: str) -> executing.Work:
     """Take an approved small service to settlement: supervisors, the activity, acceptance and reimbursement."""
     work, path = executing.known(stage, code), f"/projects/{code}"
     day = _draw_supervisors(stage, code)
@@ -30,6 +30,7 @@ def settle(stage: Stage, code: str) -> None:
     proposing.see_through(stage, f"{code}-E3")
     page = stage.by("finance").submit(f"{path}/purchase/settle", "/settle")
     stage.step("X9", "财务报销并决算，结余退回", page)
+    return work
 
 
 def _draw_supervisors(stage: Stage, code: str) -> date:

@@ -22,7 +22,6 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.answering import (
     attach_project_file,
     handle_project_form,
-    require_theirs,
 )
 from micro_projects.execution.providers import actions, forms, queries, rules
 from micro_projects.kernel.base32 import grouped
@@ -121,7 +120,6 @@ def enter_quotation(code: str) -> Any:
 def enter_payee_account(code: str) -> Any:
     """Show and handle the bank account form for a reimbursement or a provider that works on paper."""
     project = projects.project(code)
-    require_theirs(project, "project.enter_account")
     form = Account(holder=parties.firm_of(get_actor(), project).name)
 
     def save(at: datetime) -> None:

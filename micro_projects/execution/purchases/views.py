@@ -88,7 +88,6 @@ def record_purchase(code: str) -> Any:
 def claim_receipts(code: str) -> Any:
     """Show and handle the form for correcting a returned claim, prefilled with its receipts."""
     project = projects.project(code)
-    require_theirs(project, "project.claim_receipts")
     claim = require_found(queries.find_claim(project.id) if project.purchase else None, rules.NOT_SMALL)
     earlier = queries.list_receipts(claim.id)
     rows = [

@@ -37,7 +37,7 @@ def account(code: str) -> Any:
         "execution/account.html",
         whole=whole,
         project=project,
-        sums=account_of(whole, now()),
+        sums=None if project.purchase else account_of(whole, now()),
         draft=draft,
         points=points,
         may=lambda name: may(by, name, project.place_id, project.path),

@@ -41,7 +41,6 @@ SHOWN = {
     "likelihoods": condition_rules.LIKELIHOODS,
     "severities": condition_rules.SEVERITIES,
     "parties": condition_rules.PARTIES,
-    "may_not_apply": condition_rules.may_not_apply,
 }
 
 
@@ -82,6 +81,7 @@ def conditions(code: str) -> Any:
         at=now(),
         deferred=showing.said(deferred) if deferred else "",
         may_record=may_record,
+        may_not_apply=condition_rules.may_not_apply,
         **{**WORDS, **SHOWN},
     )
 

@@ -12,7 +12,7 @@ from micro_projects.demo import small_purchase
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Stuck
 from micro_projects.execution.bank import queries as bank
-from micro_projects.execution.ending.termination_actions import terminate
+from micro_projects.execution.ending.termination_actions import terminate, termination_decided
 from micro_projects.execution.payments import actions as payments
 from micro_projects.execution.project import queries
 from micro_projects.execution.purchases.actions import can_purchase
@@ -182,8 +182,10 @@ def test_a_terminated_purchase_returns_all_its_money(works, forms):
     works.born(COST, "service")
     forms.record_purchase()
     forms.submit("officer", "/payments/1/return", reason="活动没有办。")
-    works.terminating()
+    forms.submit("officer", "/termination", reason="活动没有办。", fault="community")
+    forms.submit("worker1", "/termination/side", text="登记错了项目。")
     with begin_write() as now:
+        termination_decided(works.project, True, works.as_("moderator"), now)
         assert terminate(works.as_("officer"), works.project, now).remainder == COST
     assert not queries.waits(works.project.id)
     assert findings() == []
