@@ -146,6 +146,8 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state == "procuring" and whole.award:
         held = seen.gate("E1", now, _("中选公示还没有结束。")) or _while_ending(seen)
         made.append(Offer(_("签订合同"), _at(seen, "contract"), held, apart=True))
+    elif state == "procuring" and whole.procurement is None:  # an imported contractor was replaced
+        made.append(Offer(_("邀请报价"), _at(seen, "procure")))
     elif state == "procuring":
         changing = (_("内容或金额正在调整。"),) if seen.variation else ()
         made.append(

@@ -115,9 +115,11 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
     advance_actions.ask_back(project, contract, now)
     all_asked(project, contract, now)  # Of a reversed advance, only the earned part may be requested again.
     let_ask(project, contract, owed(contract), now, TO_ASK_REST)
-    award = award_queries.award(project.id)
-    assert award is not None
-    cancel_award(by, project, award, made.reason, now)
+    if award := award_queries.award(project.id):
+        cancel_award(by, project, award, made.reason, now)
+    else:  # an imported contract
+        due = places.due_after(now, pack_of(project).procure_days)
+        waiting.open_task(project, "procure", "officer", now, due=due)
     words = build_message(REPLACED, code=project.code, title=project.title, reason=made.reason_told)
     funds.replace(by, project.subject, kept_under_contract(project, unpaid(project)), words, now)
     if made.fault == "contractor":

@@ -15,6 +15,7 @@ from micro_projects.execution.imported import rules
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require_found
 
 
@@ -91,3 +92,9 @@ def find_imported_contract(project_id: int) -> Contract | None:
         .where(ImportedProject.contracted.is_not(None))
     )
     return db.session.scalar(query)
+
+
+def find_paid_before(contract: Contract) -> Money:
+    """Return what had been paid under a contract before it was imported; zero for one awarded here."""
+    query = select(ImportedProject.paid).where(ImportedProject.project_id == contract.project_id)
+    return ZERO if contract.award_id else db.session.scalar(query) or ZERO

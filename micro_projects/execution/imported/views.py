@@ -24,6 +24,8 @@ from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
 
+bp.add_app_template_test(rules.is_imported_code, "imported_code")
+
 
 @bp.get("/imported-projects/<code>")
 @allow("project.read")
@@ -58,7 +60,7 @@ def confirm_opening(code: str) -> Any:
         if row.contracted:
             contractor, retention = (
                 award_queries.contractor(form.contractor.data),
-                100 * (form.retention.data or 0),
+                100 * (form.data.get("retention") or 0),
             )
             terms = opening_actions.Terms(
                 contractor, form.number.data, form.signed_on.data, form.ends_on.data, retention
@@ -96,6 +98,8 @@ def _build_opening_form(row: ImportedProject, submitted: Any = None) -> OpeningF
         one.credit_code for one in contractors if rules.fold_name(one.name) == rules.fold_name(row.contractor)
     ]
     form = ContractOpeningForm(submitted, contractor=named[0] if len(named) == 1 else "")
+    if row.kind == "service":  # no warranty period would ever release it
+        del form.retention
     form.contractor.choices = [
         SelectChoice("", _("请选择")),
         *(SelectChoice(one.credit_code, f"{one.name} {one.credit_code}") for one in contractors),
@@ -123,6 +127,7 @@ def _render_page(
         open_cycle=queries.find_open_cycle(row) if confirms else None,
         opening=(opening or _build_opening_form(row)) if confirms else None,
         withdrawal=(withdrawal or WithdrawForm(None)) if edits else None,
+        invites=may(by, "project.invite_provider", row.place_id, row.path),
         kinds=KINDS,
         rules=rules,
         extra=format_refusal_lines(refused),

@@ -49,7 +49,9 @@ def procure(
     keys of `rules.PAPERS` to file ids.
     """
     permit(by, "project.procure", project.place_id, project.path)
-    apply_transition(project, MACHINE, "procure", by=by, at=now)
+    # Replacing an imported contractor leaves the project procuring, without any invitation yet.
+    if project.state != "procuring" or award_queries.procurement(project.id):
+        apply_transition(project, MACHINE, "procure", by=by, at=now)
     waiting.complete_task(project, "procure", now)
     waiting.complete_task(project, "purchase", now)
     return _invite(by, project, text, opens_at, 1, now, papers or {})

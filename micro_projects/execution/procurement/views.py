@@ -91,7 +91,7 @@ def procure(code: str) -> Any:
         ),
         files=True,
         title=_("邀请报价"),
-        step="procure",
+        step="" if project.state == "procuring" and not award_queries.procurement(project.id) else "procure",
         lede=_("这个项目%(amount)s，可以只向一家询价。", amount=amount)
         if single
         else _(

@@ -15,6 +15,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.imported.queries import find_paid_before
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import queries, rules
@@ -36,7 +37,7 @@ def owed(contract: Contract) -> Money:
 def earned(contract: Contract) -> Money:
     """Return the value of a contract that ended early: verified work plus the earned share of the advance."""
     share = rules.earned_advance(contract.advance, queries.progress(contract.id))
-    return queries.verified_worth(contract.id) + share
+    return queries.verified_worth(contract.id) + share + find_paid_before(contract)
 
 
 def penalty_taken(contract: Contract, now: datetime) -> settlement_queries.Penalty:

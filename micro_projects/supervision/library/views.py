@@ -11,7 +11,6 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.pack import KINDS
 from micro_projects.deliberation.discussion.opinions.rules import quantity
-from micro_projects.execution.imported.rules import is_imported_code
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.refusal import Refused, require_found
@@ -90,7 +89,7 @@ def _list_imported(words: str, kind: str, place: Place | None) -> dict[str, Any]
                 kind=kind or None,
                 place=place and place.code,
             )
-    return {"imported": rows, "more_imported": more, "is_imported_code": is_imported_code}
+    return {"imported": rows, "more_imported": more}
 
 
 @bp.get("/library/<code>")

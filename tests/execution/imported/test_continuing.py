@@ -8,7 +8,10 @@ import pytest
 
 from makers.ledgers import RUNNING, import_rows
 from makers.projects import SUPERVISOR, Works, credit
+from makers.purchases import ProjectForms
 from micro_projects.community.people.actions import keep_secret
+from micro_projects.cycles.pack import Pack
+from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.firms.actions import register_contractor
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.milestones import actions as milestones
@@ -23,13 +26,14 @@ from support.examined import findings
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
+DETAILS = {"name": "莲花曲艺社", "owner": "何社长", "address": "莲花路 9 号", "phone": "0000-3000009"}
 URL, CODE = "/imported-projects/FT-LH-2025-TZ001", "FT-LH-2026-TZ001"
 
 
 @pytest.fixture
 def works(inside, clock, founded):
     made = Works(inside, clock, founded)
-    made.begin()
+    made.begin(Pack(by_kind=True))
     made.registered()
     made.code = CODE
     return made
@@ -59,6 +63,7 @@ def assert_sound(works, folder):
     client = sign_in(works, "officer")
     page = client.get(f"/projects/{CODE}").text
     assert "本系统没有公示或核实过" in page
+    assert "从原有台账导入" in client.get("/c/FT-LH/projects").text
     for url in set(re.findall(r'href="(/[^"#?]*TZ001[^"#?]*)"', page)):
         assert client.get(url, follow_redirects=True).status_code == 200, url
 
@@ -116,4 +121,39 @@ def test_a_prepaid_contract_is_still_checked_by_people_without_ties(works, tmp_p
     with begin_write() as now:
         milestones.verify(works.as_("worker1"), works.project, milestone, True, "", now)
     assert works.accepted().settled().project.state == "settled"
+    assert_sound(works, tmp_path)
+
+
+def test_a_service_continues_on_paper(works, tmp_path):
+    forms = ProjectForms(works)
+    provider = forms.sign_in("officer").submit("/contractors/invite", **DETAILS, social="y", channel="paper")
+    import_rows(works.as_("officer"), RUNNING.replace("工程类", "服务类"))
+    confirm(works, contractor=provider.path.split("/")[2])
+    works.seat(SUPERVISOR)
+    session = {"lines-0-delivered_on": str(works.today()), "lines-0-title": "探访", "lines-0-quantity": "50"}
+    forms.submit("worker1", "/milestones/1/files", ["file"], alt="探访现场")
+    forms.submit("worker1", "/milestones/1/deliver", ["paper"], text="已探访。", **session)
+    works.inspected(1)
+    forms.submit("worker2", "/milestones/1/verify", passed="yes")
+    forms.submit("worker1", "/acceptance/request", ["paper"], text="已完成。", asked="40", satisfied="38")
+    forms.cosign()
+    forms.submit("officer", "/acceptance/accept")
+    forms.submit("worker1", "/payments/new", ["paper"], number="00990001")
+    forms.submit("worker2", "/payments/1", action="/verify")
+    forms.submit("finance", "/payments/1", action="/release")
+    assert ledger.balance(works.project.id, "paid") == Money.yuan(50_000)
+    assert [grant.amount for grant in budget.grants(works.project.path, ())] == [Money(Pack().pool)]
+    assert_sound(works, tmp_path)
+
+
+def test_an_imported_contractor_can_be_replaced(works, tmp_path):
+    import_rows(works.as_("officer"), RUNNING)
+    confirm(works, contractor=credit(1))
+    works.seat(SUPERVISOR)
+    works.replaced()
+    assert ledger.balance(works.project.id, "committed") == Money.yuan(35_000)
+    assert [task.what for task in queries.waits(works.project.id)] == ["procure"]
+    assert_sound(works, tmp_path)
+    ProjectForms(works).submit("officer", "/procure", text="其余工作，只向一家询价。")
+    assert queries.procurement(works.project.id).attempt == 1
     assert_sound(works, tmp_path)
