@@ -135,7 +135,8 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
         return []
     whole, state = seen.whole, seen.whole.project.state
     made: list[Offer] = []
-    if state == "funded":
+    # Replacing an imported contractor leaves the project procuring, without any invitation yet.
+    if state == "funded" or (state == "procuring" and whole.procurement is None):
         made.append(
             Offer(
                 _("邀请报价"),
@@ -146,9 +147,7 @@ def _officer(seen: Seen, by: Actor, now: datetime, can: Can) -> list[Offer]:
     if state == "procuring" and whole.award:
         held = seen.gate("E1", now, _("中选公示还没有结束。")) or _while_ending(seen)
         made.append(Offer(_("签订合同"), _at(seen, "contract"), held, apart=True))
-    elif state == "procuring" and whole.procurement is None:  # an imported contractor was replaced
-        made.append(Offer(_("邀请报价"), _at(seen, "procure")))
-    elif state == "procuring":
+    elif state == "procuring" and whole.procurement:
         changing = (_("内容或金额正在调整。"),) if seen.variation else ()
         made.append(
             _to_open(seen, now) or Offer(_("查看报价、确定中选单位"), _at(seen, "procurement"), changing)
