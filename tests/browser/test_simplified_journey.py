@@ -1,4 +1,4 @@
-"""The journey of `tour --simplified`, with every form filled in and submitted in a real browser."""
+"""The journey of `tour --simplified`, with each kind of form filled in and submitted in a real browser."""
 
 from urllib.parse import urlsplit
 
@@ -11,6 +11,9 @@ from micro_projects.demo.visitor import Page, Visitor
 from micro_projects.web.preview import SEEN
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+OVER_HTTP = {f"resident{n:02d}" for n in (*range(2, 12), 13, 14, 15)}
+"""They only repeat the forms that resident01 and resident12 fill in the browser."""
 
 
 class BrowserVisitor(Visitor):
@@ -79,7 +82,12 @@ def fill(control, value):
 
 def test_ten_small_proposals_are_approved_and_the_tea_party_is_settled(page, tmp_path):
     server, stage = open_stage(tmp_path, print, start=START)
-    stage.create_visitor = lambda login: BrowserVisitor(stage.connect(), login, page, stage.posts)
+    create_plain = stage.create_visitor
+    stage.create_visitor = lambda login: (
+        create_plain(login)
+        if login in OVER_HTTP
+        else BrowserVisitor(stage.connect(), login, page, stage.posts)
+    )
     try:
         result = play_journey(stage, tmp_path)
     finally:
