@@ -423,7 +423,7 @@ def cycle(place: Place, year: Slug, who: Actor | None, now: datetime) -> dict[st
         "notices": [notice_line(s, {place.id: place}) for s in line.shown],
         "sessions": [_session_line(s) for s in sessions if s.cycle_id in (None, own.cycle.id)],
         "rounds": [_round_line(r, now) for r in rounds if r.cycle_id == own.cycle.id],
-        "states": _by_state(own.cycle.id, pack.resolve_by),
+        "states": _by_state(own.cycle.id, pack.for_procedure(line.simplified).resolve_by),
         "state": _(CYCLE_STATES[own.cycle.state]),
         "pool": Money(pack.pool),
         "budget": pack.round_budget(),

@@ -100,6 +100,7 @@ class TestInACommunity:
         assert lasts(newest(small, "D1"), 3)
         assert lasts(newest(large, "D1"), 5)
         assert opinions.of(large).assessed is None
+        assert "只看征集的日期" in client.get("/c/FT-LH/2026").text
         assert "一般程序" in client.get(f"/proposals/{large.code}").text
         assert [one.due.code for one in due_motions(small.place_id, batch.now)] == [small.code]
 
