@@ -6,16 +6,13 @@ from functools import partial
 from typing import Any
 
 from flask import render_template, request, url_for
-from sqlalchemy import select
 
 from micro_projects.bulk_work.blueprint import bp
 from micro_projects.bulk_work.links import TABLES, list_batch_links
-from micro_projects.community.journal.models import SubjectRow
+from micro_projects.bulk_work.queries import find_batch
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.disclosure.notices import previewing
-from micro_projects.extensions import db
-from micro_projects.kernel.refusal import Refused, require_found
+from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
@@ -27,10 +24,7 @@ from micro_projects.web.preview import BACK, Unseen, list_hidden_fields, publish
 @allow("bulk.open")
 def edit_table(code: str, step: str) -> Any:
     """Show one step's table for a batch, or save its ticked rows after one preview."""
-    query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
-    cycle = require_found(
-        db.session.scalar(query.where(SubjectRow.kind == "cycle", SubjectRow.code == code)), NO_CYCLE
-    )
+    cycle = find_batch(code)
     permit(get_actor(), TABLES[step].permission, cycle.place_id, cycle.path)
     page = max(1, request.args.get("page", 1, type=int))
     table = TABLES[step](get_actor(), cycle, now(), page)

@@ -57,7 +57,7 @@ def _page(row: desk_queries.Row) -> tuple[str, dict[str, str | int]]:
         return "projects.speaker", {"credit_code": row.code}
     if row.what == "confirm_strike":
         place, year, _number = row.code.rsplit("-", 2)
-        return "funds.strike", {"place": place, "year": parse_slug(year), "number": int(row.title)}
+        return "funds.strike", {"place": place, "year": parse_slug(year) or year, "number": int(row.title)}
     if row.what == "confirm_reversal":
         return "projects.payment", {"code": row.code, "number": int(row.title)}
     return "projects.project", {"code": row.code}

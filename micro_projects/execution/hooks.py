@@ -87,10 +87,8 @@ def firms(subject_id: int) -> set[str]:
 
 def site(subject_id: int) -> tuple[int, int] | None:
     """Return the map coordinates of a project, taken from its proposal, or None."""
-    there: tuple[int, int] | None = proposal_hooks.get_location(
-        "proposal", queries.by_id(subject_id).proposal_id
-    )
-    return there
+    proposal_id = queries.by_id(subject_id).proposal_id
+    return proposal_hooks.get_location("proposal", proposal_id) if proposal_id else None
 
 
 def vary_amounts(ids: Sequence[int]) -> dict[int, Money]:

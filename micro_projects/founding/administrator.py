@@ -13,7 +13,7 @@ from micro_projects.tables import kinds
 from micro_projects.tables.columns import CellError, ColumnFormat
 
 KEY = "administrator"
-"""The key of the answer in `Choices.values`."""
+"""The key of the answer in `Choices.meanings`."""
 QUESTION = N_("谁当管理员？写表格里一个人的姓名；不在表格里的，写姓名和手机号")
 APPOINTED = N_("按您的选择，由%(name)s担任管理员，从今天开始。")
 UNKNOWN = N_("表格里没有“%(name)s”，或者不止一人同名。请把管理员的姓名和手机号一起写上。")

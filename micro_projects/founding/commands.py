@@ -75,7 +75,7 @@ def found_command(
     with file.open("rb") as opened:
         book = read_workbook(opened.read(LARGEST + 1), file.name)
     said = told_in(COLUMNS, columns)
-    said = replace(said, values={**said.values, administrator.KEY: {"": admin}})
+    said = replace(said, meanings={**said.meanings, administrator.KEY: {"": admin}})
     with explain_refusal(COLUMNS):
         plan, there = queries.planned(book, now(), district=district, term=term, told=said)
     _show(plan, there)

@@ -101,7 +101,7 @@ class _Context:
         if row != at.sheet.rows[at.first]:
             texts = {key: kinds.as_text(row[place]) for key, place in at.places.items() if place < len(row)}
             cells = {
-                key: at.choices.values.get(key, {}).get(text, text)
+                key: at.choices.meanings.get(key, {}).get(text, text)
                 for key, text in texts.items()
                 if not is_foot(text)
             }

@@ -225,7 +225,7 @@ def planned(
     known = {key: place.code for key, place in there.items()}
     today = now.astimezone(ZONE).date()
     plan = reading.read(sheets.rows(book, told), known, today, district=district, term=term)
-    appointed = Choices.of(told).values.get(administrator.KEY, {}).get("")
+    appointed = Choices.of(told).meanings.get(administrator.KEY, {}).get("")
     if appointed and not there and not plan.faults:
         plan = administrator.appoint(plan, appointed, today)
     other = [

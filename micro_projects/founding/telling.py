@@ -50,7 +50,7 @@ def build_questions(
     if asked is None:
         return None
     values = list(asked.values)
-    answer = asked.choices.values.get(administrator.KEY, {}).get("", "")
+    answer = asked.choices.meanings.get(administrator.KEY, {}).get("", "")
     if needs_administrator or answer:
         names = list(dict.fromkeys(one.who.name for one in plan.offices))[:MOST]
         values.insert(0, ValueQuestion(administrator.KEY, "", "", names, answer, _(administrator.QUESTION)))

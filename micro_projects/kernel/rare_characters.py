@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 
 RARE = "\ue000-\uf8ff\u2e80-\u2eff\U00020000-\U0003fffd\U000f0000-\U0010fffd"
 """Regex ranges: private-use codes, which population registers use, and every present or future CJK extension."""
@@ -28,3 +29,8 @@ def standardize_characters(name: str) -> str:
 def is_letter(char: str) -> bool:
     """Return whether a character is a letter, a digit or a rare Chinese character."""
     return char.isalnum() or _RARE.match(char) is not None
+
+
+def fold_letters(text: str) -> str:
+    """Return only the letters and digits of a text, with case and width folded."""
+    return "".join(char for char in unicodedata.normalize("NFKC", text).casefold() if is_letter(char))

@@ -111,7 +111,7 @@ def _render_report(template: str, scope: Scope, **context: Any) -> str:
         scope=scope,
         years=sorted({scope.year, *load_years(scope.place)}, reverse=True),
         months=rules.list_months(scope.year, at.astimezone(ZONE).date()),
-        is_auditor=actor is not None and actor.holds({"auditor"}, scope.place.path),
+        is_auditor=actor is not None and actor.holds(frozenset({"auditor"}), scope.place.path),
         now=at,
         **context,
     )

@@ -31,7 +31,7 @@ class Choices(Mapping[str, str]):
     """Heading (or ``@C`` for column C, either optionally after ``sheet!``) -> column key, or "" to ignore it."""
     sheets: Mapping[str, str] = field(default_factory=dict)
     """Sheet name -> what it holds (`READ` where there is only one kind of table), or "" to ignore it."""
-    values: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    meanings: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     """Column key -> cell text -> the text to read instead."""
     skipped: Mapping[str, str] = field(default_factory=dict)
     """Sheet name ("" for any) -> rows to leave out, such as ``5,8-12``."""
@@ -62,7 +62,7 @@ class Choices(Mapping[str, str]):
 
     def to_json(self) -> str:
         """Serialise the answers, without the remembered ones."""
-        answers = [self.columns, self.sheets, self.values, self.skipped, self.heading_rows, self.hidden]
+        answers = [self.columns, self.sheets, self.meanings, self.skipped, self.heading_rows, self.hidden]
         return json.dumps(answers, ensure_ascii=False)
 
     @classmethod
@@ -85,9 +85,9 @@ class Choices(Mapping[str, str]):
             self,
             columns=columns | dict(self.columns),
             sheets={**earlier.sheets, **self.sheets},
-            values={
-                key: {**earlier.values.get(key, {}), **self.values.get(key, {})}
-                for key in (*earlier.values, *self.values)
+            meanings={
+                key: {**earlier.meanings.get(key, {}), **self.meanings.get(key, {})}
+                for key in (*earlier.meanings, *self.meanings)
             },
             remembered={},
             recalled=True,

@@ -113,9 +113,10 @@ def find(book: Workbook, table: Table, told: Mapping[str, str]) -> Headings:
     Raises `Refused` (422) if no sheet or several sheets match, or if the user must decide about a column.
     """
     best: Headings | None = None
+    required = set(table.needed)
     for sheets in book.ways():
         choices = Choices.of(told).recall(sheets)
-        required = {key for key in table.needed if not choices.values.get(key, {}).get("")}
+        required = {key for key in table.needed if not choices.meanings.get(key, {}).get("")}
         located = [locate(sheet, table, choices) for sheet in _named(select_sheets(sheets, choices), table)]
         whole = [found for found in located if required <= found.places.keys()]
         if len(whole) > 1:

@@ -183,7 +183,7 @@ class _Reader:
         self.constants = [
             column
             for column in table.columns
-            if column.key not in at.places and at.choices.values.get(column.key, {}).get("")
+            if column.key not in at.places and at.choices.meanings.get(column.key, {}).get("")
         ]
         self.skipped = at.choices.list_skipped(at.sheet)
         self.noted: dict[tuple[str, str], list[int]] = {}
@@ -306,7 +306,7 @@ class _Reader:
 
     def _replace(self, column: Column, cell: Value) -> Value:
         """Return what the user said the cell means, or else the cell; for a ditto, the cell above."""
-        meanings = self.at.choices.values.get(column.key)
+        meanings = self.at.choices.meanings.get(column.key)
         if meanings and (typed := kinds.as_text(cell)) in meanings:
             cell = self.replaced[column.heading, typed] = meanings[typed]
         if cell == DITTO and column.kind.merges:

@@ -38,7 +38,7 @@ def remember_choices(table: Table, choices: Choices, layouts: Sequence[Layout] =
     lasting, scope = _select_lasting(table, choices), _build_scope(table, place)
     if not signatures:
         return
-    if lasting.columns or lasting.sheets or lasting.values:
+    if lasting.columns or lasting.sheets or lasting.meanings:
         with begin_write() as at:
             for signature in signatures:
                 db.session.merge(
@@ -59,7 +59,7 @@ def _select_lasting(table: Table, choices: Choices) -> Choices:
         column.key: meanings
         for column in table.columns
         if (column.kind.words or column.kind is kinds.TEXT) and column.key not in _PERSONAL
-        if (meanings := {old: new for old, new in choices.values.get(column.key, {}).items() if old})
+        if (meanings := {old: new for old, new in choices.meanings.get(column.key, {}).items() if old})
     }
     # Which of several similar sheets to read is a new question each time.
     sheets = {name: kind for name, kind in choices.sheets.items() if kind != READ}

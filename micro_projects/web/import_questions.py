@@ -79,7 +79,7 @@ class ColumnQuestions:
         yield from (("reviewed", "1"), ("hidden_rows", choices.hidden))
         for heading, key in choices.columns.items():
             yield from (("heading", heading), ("column", key))
-        for key, meanings in choices.values.items():
+        for key, meanings in choices.meanings.items():
             for old, new in meanings.items():
                 yield from (("value_column", key), ("value_from", old), ("value_to", new or NOTHING))
         for one in self.layouts:
@@ -150,7 +150,7 @@ def _ask_about_values(table: Table, choices: Choices, faults: Sequence[Fault]) -
     answered = [
         ValueQuestion(column.key, column.heading, old, answer=new or NOTHING)
         for column in table.columns
-        for old, new in choices.values.get(column.key, {}).items()
+        for old, new in choices.meanings.get(column.key, {}).items()
     ]
     covered = {(one.key, text) for one in answered for text in (one.value, one.answer)}
     counts = Counter((one.key, one.value) for one in faults)

@@ -78,7 +78,7 @@ def test_a_misspelt_community_is_asked_about_not_created():
     texts = {"表": SHAPES["stacked"]["表"].replace("桃源,", "桃园社区,")}
     (fault,) = plan(texts).faults
     assert (fault.value, fault.options) == ("桃园社区", ["桃源社区", "古井社区"])
-    assert not plan(texts, values={fault.key: {fault.value: "桃源社区"}}).faults
+    assert not plan(texts, meanings={fault.key: {fault.value: "桃源社区"}}).faults
 
 
 def test_the_user_says_what_a_sheet_lists():

@@ -70,7 +70,7 @@ def test_two_districts(name, counts):
 
 def test_a_missing_column_is_answered_once():
     assert "  --value '来源:=NEW'" in read("calendar.xlsx").flags
-    found = read("calendar.xlsx", values={"source": {"": "通知"}})
+    found = read("calendar.xlsx", meanings={"source": {"": "通知"}})
     assert [(row["日期"][-2:], row["上班"]) for row in found.rows] == [
         ("03", "0"),
         ("23", "1"),

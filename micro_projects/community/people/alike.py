@@ -4,19 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from difflib import SequenceMatcher
-from unicodedata import normalize
 
 from micro_projects.community.people.queries import vault
 from micro_projects.community.people.roll.clue_rules import initials
 from micro_projects.community.people.sealed_queries import sealed_fields
-from micro_projects.kernel.rare_characters import is_letter
+from micro_projects.kernel.rare_characters import fold_letters
 
 KINDS = ("name", "phone", "address")
 
 
 def bare(value: str) -> str:
     """Return only the letters and digits, case- and width-folded, so that ``0755-1`` equals ``０７５５ 1``."""
-    return "".join(c for c in normalize("NFKC", value).casefold() if is_letter(c))
+    return fold_letters(value)
 
 
 def may_be_one_name(typed: str, known: str) -> bool:

@@ -65,7 +65,7 @@ def read_ledger(data: bytes, choices: Choices) -> Ledger:
     """Parse a ledger file. Raises `Refused` if it has no recognisable table."""
     at = headings.find(read_workbook(data), LEDGER, choices)
     unitless = [at.places[key] for key in AMOUNTS if key in at.places and not _has_unit(at, at.places[key])]
-    unit = at.choices.values.get("unit", {}).get("", "")
+    unit = at.choices.meanings.get("unit", {}).get("", "")
     if unit:
         at = replace(
             at, written={**at.written, **{place: f"{at.written[place]}({unit})" for place in unitless}}

@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from micro_projects.community.people.alike import bare
 from micro_projects.community.people.role_conflicts import PAIRS
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.rare_characters import fold_letters
 from micro_projects.kernel.refusal import N_, Refusal
 
 FEWEST_MEMBERS, MOST_MEMBERS = 3, 60
@@ -81,4 +81,6 @@ def find_clash(role: str, holders: Mapping[str, str]) -> str | None:
     """Return an earlier duty that has the same holder as `role` but needs another person."""
     earlier = list(DUTIES)[: list(DUTIES).index(role)]
     separate = (other for other in list_separate_duties(role) if other in earlier)
-    return next((other for other in separate if bare(holders[other]) == bare(holders[role])), None)
+    return next(
+        (other for other in separate if fold_letters(holders[other]) == fold_letters(holders[role])), None
+    )

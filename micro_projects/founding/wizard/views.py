@@ -61,6 +61,7 @@ def submit_wizard() -> Any:
             return _render_step(forms, number), 422
     if step < len(forms):
         return _render_step(forms, step + 1)
+    assert community.budget.data is not None
     setup = rules.Setup(
         community.name.data,
         community.budget.data,

@@ -37,12 +37,12 @@ def apply_limit(by: Actor, proposal: Proposal, cost: Money, now: datetime) -> No
     deferring.defer_left(cycle.id, now)  # the standard vote may be over already
 
 
-def announce_change(by: Actor, subject: IsSubject, author_id: int, cost: Money, now: datetime) -> None:
+def announce_change(by: Actor, subject: IsSubject, author_id: int | None, cost: Money, now: datetime) -> None:
     """Audit and publish that a proposal or project has left the simplified procedure, and notify its author."""
     limit = Money(cycles.pack_for(subject).simplified_limit)
     message = build_message(CHANGED, code=subject.code, cost=cost, limit=limit)
     journal.write_audit_entry(by, "procedure.change", subject.ref, now, cost=cost.fen)
-    send_notification([author_id], message, f"/{subject.ref.kind}s/{subject.code}", now)
+    send_notification([author_id] if author_id else [], message, f"/{subject.ref.kind}s/{subject.code}", now)
     disclose_about(
         subject, "procedure.changed", message, at=now, facts={"cost": cost.fen, "limit": limit.fen}
     )

@@ -13,7 +13,7 @@ from micro_projects.tables import Choices
 
 
 def read(*rows, values=None, **options):
-    return reading.read_ledger(write_ledger(*rows, **options), Choices(values=values or {}))
+    return reading.read_ledger(write_ledger(*rows, **options), Choices(meanings=values or {}))
 
 
 def test_previews_a_merged_ledger_in_yuan():

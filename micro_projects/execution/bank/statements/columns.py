@@ -296,8 +296,8 @@ def _apply_choices(
     hidden = [number for number, _ in rows if number - 1 in at.sheet.hidden or number - 1 in at.sheet.struck]
     noted = ((SKIPPED, sorted(n + 1 for n in skipped)), (READ_ANYWAY, hidden))
     notes = [Note(why, {"rows": format_rows(numbers)}) for why, numbers in noted if numbers]
-    for key in sorted(at.choices.values.keys() & at.places.keys()):
-        place, meanings, used = at.places[key], at.choices.values[key], {}
+    for key in sorted(at.choices.meanings.keys() & at.places.keys()):
+        place, meanings, used = at.places[key], at.choices.meanings[key], {}
         for _, row in rows:
             if place < len(row) and (typed := row[place]) in meanings:
                 row[place] = used[typed] = meanings[typed]
