@@ -11,7 +11,7 @@ from cryptography.exceptions import InvalidTag
 from flask import Flask, Response, current_app, g, jsonify, redirect, render_template, request
 from flask_babel import gettext as _
 from flask_wtf.csrf import CSRFError
-from werkzeug.exceptions import HTTPException
+from werkzeug.exceptions import HTTPException, MethodNotAllowed
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused
@@ -95,7 +95,7 @@ PROBLEM = "application/problem+json"
 """Media type of JSON error responses; the application's own scripts request it explicitly."""
 _NO_DISK = frozenset({errno.EACCES, errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO})
 _DAMAGED = frozenset({sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB})
-_BY_STATUS = {404: NOT_FOUND, 405: WRONG_METHOD, 413: TOO_LARGE}
+_BY_STATUS = {404: NOT_FOUND, 413: TOO_LARGE}
 
 
 def translate_refusal(refusal: Refusal, facts: dict[str, Any]) -> tuple[str, str]:
@@ -139,15 +139,26 @@ def _fill(text: str, facts: dict[str, Any]) -> str:
     return text % facts if "%(" in text else text
 
 
+def build_problem(refusal: Refusal, facts: dict[str, Any] | None = None, **members: Any) -> Response:
+    """Return a refusal as problem JSON (RFC 9457), with any further `members`."""
+    why, then = translate_refusal(refusal, facts or {})
+    problem = jsonify(
+        type=f"urn:micro-projects:refusal:{refusal.code}",
+        title=why,
+        detail=then,
+        status=refusal.status,
+        request_id=get_request_id(),
+        **members,
+    )
+    problem.content_type, problem.status_code = PROBLEM, refusal.status
+    return problem
+
+
 def answer(refusal: Refusal, facts: dict[str, Any] | None = None) -> tuple[Response | str, int]:
     """Return the response and status code for a refusal: problem JSON for API clients, otherwise the error page."""
-    why, then = translate_refusal(refusal, facts or {})
     if request.path.startswith("/api/") or request.accept_mimetypes.best == PROBLEM:
-        problem = jsonify(
-            type=f"urn:micro-projects:refusal:{refusal.code}", title=why, detail=then, status=refusal.status
-        )
-        problem.content_type = PROBLEM
-        return problem, refusal.status
+        return build_problem(refusal, facts), refusal.status
+    why, then = translate_refusal(refusal, facts or {})
     page = render_template(
         "_frame/refusal.html",
         refusal=refusal,
@@ -192,6 +203,8 @@ def init(app: Flask) -> None:
         """Render an HTTP error as the application's error page or problem JSON; redirects pass through."""
         if error.code is not None and 300 <= error.code < 400:
             return error
+        if isinstance(error, MethodNotAllowed):
+            return *answer(WRONG_METHOD), {"Allow": ", ".join(sorted(error.valid_methods or ()))}
         return answer(_BY_STATUS.get(error.code or 500, BAD_REQUEST if (error.code or 500) < 500 else BROKEN))
 
     @app.errorhandler(InvalidTag)

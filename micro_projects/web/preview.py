@@ -145,24 +145,43 @@ def publish(read: Sequence[str] | None = None, *, always: bool = False) -> Itera
     """
     if BACK in request.form:
         raise GoBack(NOT_YET)
+    with begin_write(once=PAGE) as at:
+        with guard_disclosures() as would:
+            yield at
+        digest = digest_of(tuple(would))
+        if (would or always) and not (
+            request.form.get(SEEN) == digest if read is None else _were_read(would, read)
+        ):
+            raise Unseen(tuple(would), digest, SEEN in request.form)
+
+
+@contextmanager
+def guard_disclosures() -> Iterator[list[WouldPublish]]:
+    """Collect the block's disclosures, and refuse any with a submitted phone or ID number. Use inside a transaction."""
     would: list[WouldPublish] = []
     token = _collected.set(would)
     try:
-        with begin_write(once=PAGE) as at:
-            yield at
-            _without_numbers(would)
-            digest = digest_of(tuple(would))
-            if (would or always) and not (
-                request.form.get(SEEN) == digest if read is None else _were_read(would, read)
-            ):
-                raise Unseen(tuple(would), digest, SEEN in request.form)
+        yield would
+        _without_numbers(would)
     finally:
         _collected.reset(token)
 
 
+def _list_submitted_texts() -> Iterator[str]:
+    """Yield the values of the request's form and, at any depth, of its JSON body."""
+    yield from (value for name, value in request.form.items(multi=True) if name not in _OURS)
+    pending = [request.get_json(silent=True)]
+    while pending:
+        value = pending.pop()
+        if isinstance(value, dict | list):
+            pending.extend(value.values() if isinstance(value, dict) else value)
+        elif value is not None:
+            yield str(value)
+
+
 def _without_numbers(would: Sequence[WouldPublish]) -> None:
-    """Raise `Refused` if a phone or national ID number from the form would be published."""
-    typed = [one for name, said in request.form.items() if name not in _OURS for one in pii.numbers(said)]
+    """Raise `Refused` if a phone or national ID number from the request would be published."""
+    typed = [one for said in _list_submitted_texts() for one in pii.numbers(said)]
     if typed:
         public = pii.bare(canonical.dump([one.told() for one in would]).decode())
         pii.require_no_personal_numbers(*(number for number in typed if number in public))
