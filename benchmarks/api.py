@@ -1,0 +1,67 @@
+"""API lists beside the matching pages. Targets: no more CPU than the page; constant queries."""
+
+from __future__ import annotations
+
+import statistics
+import time
+
+from filled import COMMUNITY, DATABASE, Size, fill
+from flask import Flask
+from pages import application
+
+from machine import progress, table
+from support import ballot, rundir
+from support.databases import Databases
+from support.statements import counted
+
+SIZE = Size(40, people=100, proposals=60, ballots=10)
+WARM_UP, RUNS = 5, 40
+PAIRS = {
+    "/communities": "/",
+    f"/batches?community={COMMUNITY}": f"/c/{COMMUNITY}",
+    f"/proposals?batch={COMMUNITY}-2025": f"/c/{COMMUNITY}/2025/proposals",
+    f"/proposals/{COMMUNITY}-2026-001/comments": f"/proposals/{COMMUNITY}-2026-001/discussion",
+    f"/sessions?community={COMMUNITY}": f"/c/{COMMUNITY}/sessions",
+    f"/notices?community={COMMUNITY}": f"/c/{COMMUNITY}/notices",
+    f"/rounds?batch={COMMUNITY}-2025": f"/c/{COMMUNITY}/2025/rounds",
+    f"/projects?community={COMMUNITY}": f"/c/{COMMUNITY}/projects",
+}
+
+
+def compare_lists(app: Flask) -> str:
+    """Request each list and its page by turns as a visitor, and return the table."""
+    client, rows = app.test_client(use_cookies=False), []
+
+    def measure_cpu(url: str) -> float:
+        start = time.process_time()
+        assert client.get(url).status_code == 200, url
+        return (time.process_time() - start) * 1000
+
+    for path, page in PAIRS.items():
+        url = f"/api/v1{path}"
+        runs = [(measure_cpu(url), measure_cpu(page)) for _ in range(WARM_UP + RUNS)][WARM_UP:]
+        ours, theirs = zip(*runs, strict=True)
+        with counted() as statements:
+            items = client.get(url).json["items"]
+        spreads = [f"{min(ms):.1f} / {statistics.median(ms):.1f} / {max(ms):.1f}" for ms in (ours, theirs)]
+        ratio = statistics.median(ours) / statistics.median(theirs)
+        rows.append([f"`{path}`", len(items), len(statements), *spreads, f"{ratio:.2f}"])
+    return table(["list", "items", "queries", "API", "page", "API ÷ page"], rows)
+
+
+def main() -> None:
+    """Fill a district and compare its lists."""
+    folder = rundir.make(on_disk=True)
+    home = folder / "home"
+    try:
+        progress("filling a district")
+        home.mkdir()
+        fill(Databases(folder), folder, home, SIZE)
+        print(f"CPU in ms, minimum / median / maximum of {RUNS} requests after {WARM_UP} to warm up.\n")
+        print(compare_lists(application(f"sqlite:///{home / DATABASE}", home, ballot.opened(folder))))
+    finally:
+        rundir.remove(folder)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,1 @@
+"""The JSON API for residents' apps (docs/reference/api.md)."""

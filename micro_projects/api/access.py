@@ -1,0 +1,11 @@
+"""Permissions for tokens. Everything else in the API has the permission of the matching page."""
+
+from micro_projects.web.access import ANYONE, SIGNED_IN
+
+ACTS = {
+    "api.read": ANYONE,
+    "api.exchange_code": ANYONE,
+    "api.authorize": SIGNED_IN,
+    "api.revoke": SIGNED_IN,
+    "api.use": SIGNED_IN,
+}

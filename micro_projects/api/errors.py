@@ -1,0 +1,58 @@
+"""The API's own refusals, and field errors in problem+json."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any, NoReturn
+
+from flask import abort
+
+from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.web.errors import build_problem
+
+_SIGN_IN = N_("请在应用里重新登录。")
+NO_TOKEN = Refusal("invalid_token", N_("应用没有得到授权，或者授权已经失效。"), _SIGN_IN, 401)
+BAD_GRANT = Refusal("invalid_grant", N_("授权码不正确、已经用过或者已经过期。"), _SIGN_IN, 400)
+NO_SCOPE = Refusal("insufficient_scope", N_("您没有授权这个应用办理这件事。"), _SIGN_IN, 403)
+BAD_AUTHORIZATION = Refusal(
+    "invalid_authorization",
+    N_("这个应用没有登记，或者授权链接有误（%(fields)s）。"),
+    N_("请回到应用重试；仍然不行，请联系应用的客服。"),
+    400,
+)
+INVALID_FIELDS = Refusal(
+    "invalid_fields", N_("有的内容填得不对，还没有提交。"), N_("请按各项的提示改好，再提交一次。"), 422
+)
+NOT_JSON = Refusal(
+    "not_json",
+    N_("无法读取请求的内容。"),
+    N_("请发送 UTF-8 编码的 JSON 对象，类型为 application/json。"),
+    400,
+)
+RATE_LIMITED = Refusal("rate_limited", N_("请求太频繁。"), N_("请过一分钟再试。"), 429)
+KEY_REUSED = Refusal(
+    "idempotency_key_reused",
+    N_("这个 Idempotency-Key 已经用于另一个请求。"),
+    N_("请为每个新请求生成新的值。"),
+    422,
+)
+SIMILAR_UNSEEN = Refusal(
+    "similar_proposals",
+    N_("已经有相似的提案，您的还没有提交。"),
+    N_("请先看一看；不是同一件事，再提交一次。"),
+    409,
+)
+
+
+def reject_fields(messages: Mapping[Any, Any]) -> NoReturn:
+    """Abort with 422 and a list of messages for each field."""
+    abort(build_problem(INVALID_FIELDS, errors=dict(flatten_errors(messages))))
+
+
+def flatten_errors(messages: Mapping[Any, Any], prefix: str = "") -> Iterator[tuple[str, list[str]]]:
+    """Yield (field, messages), naming a nested field like ``choices.0``."""
+    for name, value in messages.items():
+        if isinstance(value, Mapping):
+            yield from flatten_errors(value, f"{prefix}{name}.")
+        else:
+            yield f"{prefix}{name}", [str(message) for message in value]

@@ -1,0 +1,70 @@
+"""The pages on which a resident authorizes an app and withdraws that consent."""
+
+from __future__ import annotations
+
+from typing import Any
+from urllib.parse import urlencode, urlsplit
+
+from flask import redirect, render_template, request, url_for
+from flask_login import current_user
+
+from micro_projects.api.blueprint import bp
+from micro_projects.api.errors import BAD_AUTHORIZATION
+from micro_projects.api.tokens import actions, queries, rules
+from micro_projects.kernel.refusal import require
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.security import build_policy
+from micro_projects.web.transactions import begin_write
+
+
+@bp.route("/oauth/authorize", methods=["GET", "POST"])
+@allow("api.authorize")
+def authorize() -> Any:
+    """Ask for consent, then send the resident back to the app with a code or a refusal."""
+    query, apps = request.args, queries.get_apps()
+    invalid = rules.list_invalid_parameters(query, apps)
+    require(not invalid, BAD_AUTHORIZATION, fields=", ".join(invalid))
+    app = query["client_id"]
+    target = urlsplit(apps[app])
+    scopes = {scope: label for scope, label in rules.SCOPES.items() if scope in query["scope"].split()}
+    if request.method != "POST":
+        page = render_template("api/authorize.html", app=app, scopes=scopes, days=rules.TOKEN_LIFETIME.days)
+        # Browsers apply form-action to the redirect that follows the form too.
+        origin = (
+            f"{target.scheme}://{target.netloc}" if target.scheme.startswith("http") else f"{target.scheme}:"
+        )
+        return page, {"Content-Security-Policy": build_policy(form_target=origin)}
+    granted = [scope for scope in scopes if scope in request.form.getlist("scope")]
+    reply = {"state": query["state"]} if "state" in query else {}
+    if granted and request.form.get("decision") == "allow":
+        by, epoch = get_actor(), current_user.epoch
+        with begin_write() as at:
+            reply["code"] = actions.authorize_app(by, epoch, app, granted, query["code_challenge"], at)
+    else:
+        reply["error"] = "access_denied"
+    return redirect(f"{apps[app]}{'&' if target.query else '?'}{urlencode(reply)}", 303)
+
+
+@bp.app_template_global()
+def has_api_apps() -> bool:
+    """Return whether there is any app to authorize."""
+    return bool(queries.get_apps())
+
+
+@bp.get("/account/apps")
+@allow("api.revoke")
+def show_apps() -> str:
+    """List the apps that the user has authorized."""
+    return render_template(
+        "api/apps.html", tokens=queries.list_tokens(get_actor().id, now()), scopes=rules.SCOPES
+    )
+
+
+@bp.post("/account/apps/revoke")
+@allow("api.revoke")
+def revoke_app() -> Any:
+    """Revoke an app's tokens on all of the user's devices."""
+    with begin_write() as at:
+        actions.revoke_tokens(get_actor(), at, app=request.form.get("app", ""))
+    return redirect(url_for("api.show_apps"), 303)

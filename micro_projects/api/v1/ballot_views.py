@@ -1,0 +1,87 @@
+"""Cast a ballot. Nothing here stores or returns its choices."""
+
+from __future__ import annotations
+
+import secrets
+from datetime import datetime
+from typing import Any
+
+from marshmallow import Schema, fields
+
+from micro_projects.api.authentication import require_token
+from micro_projects.api.blueprint import v1
+from micro_projects.api.errors import reject_fields
+from micro_projects.api.idempotency import get_key, hash_with_token, write_once
+from micro_projects.api.v1.schemas import Choice, Code, describe
+from micro_projects.kernel.text import clean_line
+from micro_projects.voting.ballots.forms import WORD, Page, Sent
+from micro_projects.voting.counting import Ballot
+from micro_projects.voting.rounds import actions, casting, rules
+from micro_projects.voting.rounds import queries as rounds
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor
+
+
+class NewBallot(Schema):
+    """A resident's choices."""
+
+    choices = fields.List(Code(), required=True, **describe("Project codes; on a ranked ballot, best first."))
+    points = fields.List(
+        fields.Integer(strict=True), load_default=list, **describe("On a points ballot, one for each choice.")
+    )
+    word = fields.String(
+        load_default="", metadata={"maxLength": WORD, "description": "The voter's check word."}
+    )
+
+
+class Receipt(Schema):
+    """The confirmation of a ballot."""
+
+    receipt = fields.String(
+        allow_none=True,
+        **describe("Null if the round gives none, has closed, or has a newer ballot of this voter."),
+    )
+
+
+class VoterStatus(Schema):
+    """Whether a resident may vote and has voted."""
+
+    eligible = fields.Boolean(attribute="voter")
+    channel = Choice(rules.CHANNELS, allow_none=True, **describe("How they voted; null if they have not."))
+
+
+@v1.get("/rounds/<code>/ballot")
+@allow("ballot.cast")
+@require_token("vote")
+@v1.response(200, VoterStatus)
+def get_voter_status(code: str) -> Any:
+    """Get whether the resident has voted, never how."""
+    return rounds.mine_of(rounds.round_or_404(code).id, get_actor().id)
+
+
+@v1.post("/rounds/<code>/ballot")
+@allow("ballot.cast")
+@require_token("vote")
+@v1.arguments(NewBallot)
+@v1.response(200, Receipt)
+def cast_ballot(body: dict[str, Any], code: str) -> Any:
+    """Cast a ballot, replacing any earlier electronic one.
+
+    To change a vote, use a new Idempotency-Key: choices are not stored with a key, so they cannot be compared.
+    """
+    by, round_ = get_actor(), rounds.round_or_404(code)
+    if body["points"] and round_.form != "points":
+        reject_fields({"points": ["Only a points ballot takes points."]})
+    ballot = Ballot(tuple(body["choices"]), tuple(body["points"]))
+    word = Sent(Page(), (), clean_line(body["word"])).own_word()
+    # After the count a receipt reveals the choices, so it is derived again for a retry instead of being stored.
+    # Mixing in the token keeps it secret even if the app's keys are guessable.
+    sheet = hash_with_token("receipt", get_key() or secrets.token_hex()).hex()
+
+    def cast(at: datetime) -> str:
+        """Cast the ballot and return the random value that tells it from a later one."""
+        receipt = actions.cast(by, round_, ballot, word, at, sheet=sheet)
+        return receipt.seal if receipt else ""
+
+    seal = write_once(cast, secret=True, shared=True)
+    return {"receipt": casting.recall_receipt(round_, by.id, sheet, seal)}

@@ -1,0 +1,111 @@
+"""Read and evaluate projects."""
+
+from __future__ import annotations
+
+from operator import itemgetter
+from typing import Any
+
+from marshmallow import Schema, fields
+from marshmallow.validate import OneOf
+
+from micro_projects.api.authentication import require_token
+from micro_projects.api.blueprint import v1
+from micro_projects.api.idempotency import write_once
+from micro_projects.api.v1 import queries
+from micro_projects.api.v1.paging import BatchQuery, build_page, define_page
+from micro_projects.api.v1.schemas import Choice, Flag, PhotoUrl, Reference, StateLabel, build_url, describe
+from micro_projects.api.validation import as_submission, require_valid, spell_boolean
+from micro_projects.execution.project import machine
+from micro_projects.execution.project import queries as projects
+from micro_projects.kernel.refusal import N_
+from micro_projects.supervision.evaluations import answer_actions
+from micro_projects.supervision.evaluations import queries as evaluations
+from micro_projects.supervision.evaluations.forms import Answer
+from micro_projects.supervision.evaluations.rules import MARKS
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor, now
+
+STATES = {**machine.STATES, "imported": N_("从台账导入的项目")}
+
+
+def _build_project_url(row: dict[str, Any]) -> str:
+    """Return the URL of a project's page."""
+    endpoint = "projects.show_imported" if row["state"] == "imported" else "projects.project"
+    return build_url(endpoint, code=row["code"])
+
+
+class ProjectQuery(BatchQuery):
+    """Filters for projects."""
+
+    state = Choice(STATES)
+
+
+class Project(Reference):
+    """A project in a list."""
+
+    community = fields.String()
+    kind = fields.String()
+    approved_fen = fields.Integer(attribute="approved.fen")
+    state = Choice(STATES)
+    state_label = StateLabel(STATES)
+    photo = PhotoUrl(allow_none=True)
+    url = fields.Function(_build_project_url, metadata={"type": "string", "description": "The web page."})
+
+
+class ProjectDetail(Project):
+    """A project with its progress, which an imported one lacks."""
+
+    location = fields.String()
+    contractor = fields.String(allow_none=True)
+    due_on = fields.Date(attribute="ends_on", allow_none=True)
+    percent_verified = fields.Integer(attribute="done")
+    overdue_steps = fields.Integer(attribute="late")
+    evaluation_closes_at = fields.DateTime(
+        allow_none=True, **describe("Null unless an evaluation is running.")
+    )
+
+
+class Evaluation(Schema):
+    """A resident's answers about a finished project."""
+
+    solved = Flag(required=True)
+    satisfaction = fields.Integer(
+        required=True, strict=True, validate=OneOf(sorted(MARKS)), **describe("5 is best.")
+    )
+
+
+@v1.get("/projects")
+@allow("project.read")
+@v1.arguments(ProjectQuery, location="query")
+@v1.response(200, define_page(Project))
+def list_projects(query: dict[str, Any]) -> Any:
+    """List projects by descending code."""
+    return build_page(queries.list_projects(query), query, itemgetter("code"))
+
+
+@v1.get("/projects/<code>")
+@allow("project.read")
+@v1.response(200, ProjectDetail)
+def get_project(code: str) -> Any:
+    """Get a project and its progress."""
+    row = queries.require_one(queries.list_projects({"code": code}))
+    if row["state"] == "imported":
+        return row
+    latest = evaluations.newest(row["id"])
+    row["evaluation_closes_at"] = latest.closes_at if latest and latest.closed_at is None else None
+    return row | queries.load_progress(row["id"], row["place_id"], now())
+
+
+@v1.post("/projects/<code>/evaluation")
+@allow("evaluation.answer")
+@require_token("evaluate")
+@v1.arguments(Evaluation)
+@v1.response(204)
+def evaluate_project(body: dict[str, Any], code: str) -> None:
+    """Evaluate a finished project, once and anonymously."""
+    project = projects.project(code)
+    form = Answer(
+        **as_submission(body, solved=spell_boolean(body["solved"]), satisfaction=str(body["satisfaction"]))
+    )
+    require_valid(form)
+    write_once(lambda at: answer_actions.answer(get_actor(), project, form.said(), at), secret=True)

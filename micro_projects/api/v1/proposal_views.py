@@ -1,0 +1,211 @@
+"""Read, submit and support proposals."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from flask import abort
+from marshmallow import Schema, fields
+from marshmallow.validate import Length, Range
+
+from micro_projects.api.authentication import has_scope, require_token
+from micro_projects.api.blueprint import v1
+from micro_projects.api.errors import SIMILAR_UNSEEN, reject_fields
+from micro_projects.api.idempotency import write_once
+from micro_projects.api.v1 import queries
+from micro_projects.api.v1.paging import BatchQuery, build_page, define_page
+from micro_projects.api.v1.schemas import (
+    Choice,
+    Code,
+    Created,
+    PageUrl,
+    PhotoUrl,
+    Position,
+    Reference,
+    StateLabel,
+    build_url,
+    describe,
+    read_position,
+)
+from micro_projects.api.v1.uploads import UploadId, load_photos
+from micro_projects.api.validation import as_submission, require_valid
+from micro_projects.community.letters.queries import list_follows
+from micro_projects.cycles import queries as cycles
+from micro_projects.cycles.models import Cycle
+from micro_projects.cycles.pack import KINDS
+from micro_projects.kernel.money import Money
+from micro_projects.kernel.refusal import require, require_found
+from micro_projects.proposals.photos import queries as photos
+from micro_projects.proposals.photos import rules as photo_rules
+from micro_projects.proposals.photos.actions import add_photo
+from micro_projects.proposals.points.actions import set_point
+from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.proposal import actions, page_queries, rules, withheld
+from micro_projects.proposals.proposal.forms import DraftForm
+from micro_projects.proposals.proposal.machine import STATES
+from micro_projects.proposals.proposal.text_fields import SAID
+from micro_projects.proposals.similar.queries import similar
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import build_problem
+from micro_projects.web.optimistic_lock import CHANGED
+
+MAX_ESTIMATE_FEN = 10**10
+
+
+class ProposalQuery(BatchQuery):
+    """Filters for proposals."""
+
+    state = Choice(STATES, **describe("pooled lists the project pool."))
+    q = fields.String(validate=Length(max=80), **describe("Part of the title."))
+
+
+class Proposal(Schema):
+    """A proposal in a list."""
+
+    code = fields.String()
+    community = fields.String()
+    title = fields.String()
+    kind = Choice(["", *KINDS], **describe("Empty until staff have filled it in."))
+    estimate_fen = fields.Integer(attribute="estimate.fen", **describe("0 until staff have filled it in."))
+    supporters = fields.Integer(attribute="seconds")
+    version = fields.Integer()
+    state = Choice(STATES)
+    state_label = StateLabel(STATES)
+    photo = PhotoUrl(allow_none=True)
+    url = PageUrl("proposals.proposal")
+
+
+class ProposalDetail(Proposal):
+    """A proposal with its current text."""
+
+    class Meta:
+        """The text fields are declared once, for pages and API."""
+
+        include = {name: fields.String() for name in SAID}
+
+    batch = fields.String(allow_none=True, **describe("Null while it waits in the project pool."))
+    author = fields.String()
+    photos = fields.List(PhotoUrl())
+    supported = fields.Boolean(**describe("Only with the profile scope."))
+    following = fields.Boolean(**describe("Only with the profile scope."))
+
+
+class NewProposal(Schema):
+    """A proposal to submit."""
+
+    class Meta:
+        """The text fields are declared once, for pages and API."""
+
+        include = {
+            name: fields.String(required=spec.needed, metadata={"maxLength": spec.most})
+            for name, spec in SAID.items()
+        }
+
+    batch = Code(**describe("By default, the batch that is accepting proposals in the resident's community."))
+    kind = Choice(KINDS)
+    estimate_fen = fields.Integer(strict=True, validate=Range(1, MAX_ESTIMATE_FEN))
+    photos = fields.List(UploadId(), load_default=list, validate=Length(max=photo_rules.MOST))
+    grid = Code()
+    position = fields.Nested(Position)
+    seen = fields.List(Code(), load_default=list, **describe("The similar proposals shown to the resident."))
+
+
+class Support(Schema):
+    """Support for a proposal."""
+
+    version = fields.Integer(strict=True, **describe("The version shown; 409 if the text has changed since."))
+
+
+@v1.get("/proposals")
+@allow("proposal.read")
+@v1.arguments(ProposalQuery, location="query")
+@v1.response(200, define_page(Proposal))
+def list_proposals(query: dict[str, Any]) -> Any:
+    """List proposals, newest first."""
+    return build_page(queries.list_proposals(query), query)
+
+
+@v1.get("/proposals/<code>")
+@allow("proposal.read")
+@v1.response(200, ProposalDetail)
+def get_proposal(code: str) -> Any:
+    """Get a proposal.
+
+    A proposal that leaves the project pool gets a new code, to which the old one redirects.
+    """
+    row = queries.require_one(queries.list_proposals({"code": code}), rules.NO_PROPOSAL)
+    actor = get_actor() if has_scope("profile") else None
+    page = page_queries.load_proposal_page(code, actor.rolls[0].entry_id if actor and actor.rolls else 0)
+    text = withheld.redact_version(require_found(page.version, rules.NO_PROPOSAL))
+    if actor:
+        follows = list_follows(row["id"], actor.id)
+        row |= {"supported": page.seconded, "following": bool(follows) and follows[-1].stopped_at is None}
+    return {
+        **text.columns(),
+        **row,
+        "batch": page.cycle.code if page.proposal.number else None,
+        "author": page.author,
+        "photos": [file.token for _id, file in photos.of(row["id"])],
+    }
+
+
+@v1.post("/proposals")
+@allow("proposal.submit")
+@require_token("propose")
+@v1.arguments(NewProposal)
+@v1.response(201, Created)
+def submit_proposal(body: dict[str, Any]) -> Any:
+    """Submit a proposal; between batches it joins the project pool.
+
+    If similar proposals exist, the answer is 409 and lists them. Show them, then send their codes in seen.
+    """
+    estimate = Money(body["estimate_fen"]).plain() if "estimate_fen" in body else None
+    form = DraftForm(**as_submission(body, estimate=estimate))
+    require_valid(form, public=SAID)
+    if not form.complete():
+        reject_fields(form.errors)
+    by, batch, text = get_actor(), _choose_batch(body), form.words()
+    where = Where(read_position(body), body.get("grid", ""))
+
+    def submit(at: datetime) -> str:
+        """Take the page's steps in one transaction, so that a refusal leaves no draft behind."""
+        proposal = actions.draft(by, batch, text, at)
+        alike = similar(batch.place_id, text.title, text.problem, but=proposal.id)
+        if any(one.code not in body["seen"] for one in alike):
+            abort(build_problem(SIMILAR_UNSEEN, similar=Reference(many=True).dump(alike)))
+        for photo in load_photos(body["photos"], "photos"):
+            add_photo(by, proposal, photo, proposal.title, at)
+        if where != Where():
+            set_point(by, proposal, where, at)
+        actions.show_similar(by, proposal, at)
+        actions.submit(by, proposal, at, may_wait=True)
+        return proposal.code
+
+    code = write_once(submit, creates=True)
+    return {"code": code, "url": build_url("proposals.proposal", code=code)}
+
+
+def _choose_batch(body: dict[str, Any]) -> Cycle:
+    """Return the batch to draft in."""
+    if "batch" in body:
+        return queries.get_batch(body["batch"])
+    return require_found(cycles.asking(get_actor().rolls[0].place_id, now()), rules.CYCLE_CLOSED)
+
+
+@v1.post("/proposals/<code>/support")
+@allow("proposal.second")
+@require_token("support")
+@v1.arguments(Support, required=False)
+@v1.response(204)
+def support_proposal(body: dict[str, Any], code: str) -> None:
+    """Support (second) a proposal."""
+    proposal = queries.get_public_proposal(code)
+
+    def support(at: datetime) -> None:
+        """Second the version that the resident saw."""
+        require(body.get("version", proposal.version) == proposal.version, CHANGED)
+        actions.second(get_actor(), proposal, at)
+
+    write_once(support, creates=True)

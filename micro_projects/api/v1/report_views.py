@@ -1,0 +1,104 @@
+"""Report a problem in the neighbourhood or with a project, which opens a service request."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from marshmallow import Schema, fields
+
+from micro_projects.api.authentication import require_token
+from micro_projects.api.blueprint import v1
+from micro_projects.api.idempotency import write_once
+from micro_projects.api.v1.schemas import (
+    Choice,
+    Code,
+    Created,
+    Flag,
+    Position,
+    build_url,
+    describe,
+    read_position,
+)
+from micro_projects.api.v1.uploads import UploadId, load_photo
+from micro_projects.api.validation import as_submission, require_valid, spell_boolean
+from micro_projects.community.places import queries as places
+from micro_projects.execution.project import queries as projects
+from micro_projects.neighbourhood.lists import queries as lists
+from micro_projects.neighbourhood.service_requests import actions, rules
+from micro_projects.neighbourhood.service_requests.forms import Report
+from micro_projects.neighbourhood.troubles import actions as troubles
+from micro_projects.neighbourhood.troubles.forms import Trouble
+from micro_projects.web.access import allow
+from micro_projects.web.context import get_actor
+
+
+class _Report(Schema):
+    text = fields.String(
+        required=True, metadata={"maxLength": rules.LONGEST, "description": "Becomes public."}
+    )
+    photo = UploadId()
+
+
+class CommunityReport(_Report):
+    """A problem in the neighbourhood."""
+
+    grid = Code()
+    position = fields.Nested(Position)
+    dangerous = Flag(**describe("Whether someone could get hurt; required if the text suggests so."))
+
+
+class ProjectReport(_Report):
+    """A problem with a project."""
+
+    topic = Choice(rules.TOPICS, required=True)
+
+
+@v1.post("/communities/<place>/reports")
+@allow("api.use")
+@require_token("report")
+@v1.arguments(CommunityReport)
+@v1.response(201, Created)
+def report_in_community(body: dict[str, Any], place: str) -> Any:
+    """Report a problem in the neighbourhood."""
+    community = places.community(place)
+    form = Trouble(
+        signed_in=True,
+        worker=False,
+        grids=places.grids(community.id),
+        duties=lists.duties(community.path),
+        **as_submission(body, dangerous=spell_boolean(body.get("dangerous"))),
+    )
+    require_valid(form, public=["text"])
+    if position := read_position(body):
+        form.mark(*position)
+
+    def report(at: datetime) -> str:
+        """Open the service request and return its code."""
+        duty, photo = form.get_duty(), load_photo(body)
+        return troubles.report(
+            get_actor(), community, form.text.data, at, duty=duty, spot=form.spot(), photo=photo
+        ).code
+
+    matter = write_once(report, creates=True)
+    return {"code": matter, "url": build_url("neighbourhood.matter", code=matter)}
+
+
+@v1.post("/projects/<code>/reports")
+@allow("api.use")
+@require_token("report")
+@v1.arguments(ProjectReport)
+@v1.response(201, Created)
+def report_on_project(body: dict[str, Any], code: str) -> Any:
+    """Report a problem with a project."""
+    project, form = projects.project(code), Report(signed_in=True, worker=False, **as_submission(body))
+    require_valid(form, public=["text"])
+
+    def report(at: datetime) -> str:
+        """Open the service request and return its code."""
+        return actions.report(
+            get_actor(), project, form.topic.data, form.text.data, at, photo=load_photo(body)
+        ).code
+
+    matter = write_once(report, creates=True)
+    return {"code": matter, "url": build_url("neighbourhood.matter", code=matter)}

@@ -1,0 +1,114 @@
+"""Fields and schemas shared by the resources. Input schemas check types; the pages' forms check content."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import Any
+
+from flask import current_app, url_for
+from flask_babel import gettext as _
+from marshmallow import Schema, fields
+from marshmallow.utils import get_value
+from marshmallow.validate import OneOf, Range, Regexp
+
+MICRODEGREES = 1_000_000
+
+
+def describe(text: str) -> dict[str, Any]:
+    """Return the keyword arguments that give a field its description."""
+    return {"metadata": {"description": text}}
+
+
+def build_url(endpoint: str, **values: Any) -> str:
+    """Return an absolute URL under the configured address."""
+    return f"{current_app.extensions['settings'].base_url}{url_for(endpoint, **values)}"
+
+
+class Code(fields.String):
+    """A public code, such as ``FT-LH-2026-001``."""
+
+    def __init__(self, **kwargs: Any) -> None:
+        """Accept only what either database can look up."""
+        super().__init__(validate=Regexp(r"^[^\x00]{1,100}$"), **kwargs)
+
+
+class Choice(fields.String):
+    """One of a fixed set of strings."""
+
+    def __init__(self, choices: Collection[str], **kwargs: Any) -> None:
+        """List the choices in the OpenAPI document and enforce them on input."""
+        super().__init__(validate=OneOf(list(choices)), **kwargs)
+
+
+class Flag(fields.Boolean):
+    """A JSON boolean; strings such as "yes" are refused."""
+
+    truthy, falsy = {True}, {False}
+
+
+class StateLabel(fields.Function):
+    """The state in the reader's language."""
+
+    def __init__(self, labels: Mapping[str, str]) -> None:
+        """Look the object's state up in `labels`."""
+        super().__init__(lambda row: _(labels[get_value(row, "state")]), metadata={"type": "string"})
+
+
+class PageUrl(fields.Function):
+    """The URL of the object's web page."""
+
+    def __init__(self, endpoint: str, argument: str = "code") -> None:
+        """Pass the object's code to `endpoint` as `argument`."""
+        super().__init__(
+            lambda row: build_url(endpoint, **{argument: get_value(row, "code")}),
+            metadata={"type": "string", "description": "The web page."},
+        )
+
+
+class PhotoUrl(fields.String):
+    """The URL of a photo, given its file token."""
+
+    def _serialize(self, value: Any, attr: str | None, obj: Any, **kwargs: Any) -> str | None:
+        """Return the URL, or None without a photo."""
+        return build_url("api_v1.get_photo", token=value) if value else None
+
+
+class Position(Schema):
+    """A point on the community's map."""
+
+    longitude = fields.Float(required=True, validate=Range(-180, 180), **describe("Degrees, WGS 84."))
+    latitude = fields.Float(required=True, validate=Range(-90, 90))
+
+
+def read_position(body: Mapping[str, Any]) -> tuple[int, int] | None:
+    """Return the body's position in millionths of a degree, if it has one."""
+    if (point := body.get("position")) is None:
+        return None
+    return round(point["longitude"] * MICRODEGREES), round(point["latitude"] * MICRODEGREES)
+
+
+class Reference(Schema):
+    """Another record."""
+
+    code = fields.String()
+    title = fields.String()
+
+
+class Created(Schema):
+    """A new record."""
+
+    code = fields.String()
+    url = fields.String(**describe("The web page."))
+
+
+class Problem(Schema):
+    """An error (RFC 9457)."""
+
+    type = fields.String(required=True, **describe("A stable URN that ends in the error's code."))
+    title = fields.String(required=True, **describe("What went wrong, for the resident."))
+    detail = fields.String(required=True, **describe("What to do next."))
+    status = fields.Integer(required=True)
+    request_id = fields.String(required=True)
+    errors = fields.Dict(fields.String(), fields.List(fields.String()), **describe("Messages by field."))
+    similar = fields.List(fields.Nested(Reference), **describe("Proposals to show before submitting again."))
+    error = fields.String(**describe("The OAuth error code, from the token endpoint."))

@@ -1,0 +1,59 @@
+"""Errors, limits and the reference."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.i18n.messages import build_message
+from micro_projects.web.preview import publish
+from support.api import IDEA
+
+pytestmark = pytest.mark.founded
+
+
+def test_the_reference_lists_every_operation_and_pages_keep_html_errors(client):
+    document, page = client.get("/api/v1/openapi.json").json, client.get("/api/docs").text
+    assert document["openapi"] == "3.1.0"
+    assert "/api/v1/proposals" in document["paths"]
+    assert [path for path in document["paths"] if path not in page] == []
+    assert client.get("/nowhere").mimetype == "text/html"
+    missing = client.get("/api/v1/nowhere")
+    assert (missing.status_code, missing.json["request_id"]) == (404, missing.headers["X-Request-ID"])
+    assert "GET" in client.delete("/api/v1/proposals").headers["Allow"]
+    assert "Idempotency-Key" in client.options("/api/v1/me").headers["Access-Control-Allow-Headers"]
+
+
+def test_malformed_requests_are_explained(connect):
+    api = connect("resident01")
+    for body in ("{", "[]", "[" * 50_000, '{"title": "\\ud800"}', b"\xff"):
+        api.post("/proposals", status=400, data=body, content_type="application/json")
+    api.post("/proposals", status=400, data=IDEA)
+    api.post("/proposals", IDEA | {"wish": "x" * 200_000}, 413)
+    wrong = IDEA | {"title": 1, "photos": [1], "resident": "someone else"}
+    assert set(api.post("/proposals", wrong, 422)["errors"]) == {"title", "photos.0", "resident"}
+    assert set(api.get("/proposals?limit=101", 422)["errors"]) == {"limit"}
+    assert set(api.get(f"/proposals?cursor={'9' * 30}", 422)["errors"]) == {"cursor"}
+    api.get("/proposals?community=nowhere", 404)
+
+
+def test_rate_limits_apply_to_each_caller_for_a_minute(app, connect, settings, clock):
+    api, visitor = connect("resident01"), connect()
+    app.extensions["settings"] = replace(settings, api_rate_limit=10)
+    responses = [visitor.send("GET", "/communities") for _ in range(11)]
+    assert [one.status_code for one in responses] == [200] * 10 + [429]
+    api.post("/proposals", {}, 422)
+    api.post("/proposals", {}, 429)
+    api.get("/communities")
+    clock.forward(timedelta(seconds=int(responses[-1].headers["Retry-After"])))
+    visitor.get("/communities")
+
+
+def test_a_phone_number_in_json_cannot_reach_the_public_log(app, story):
+    proposal, text = story.submitted(), "请打13800138000"
+    with app.test_request_context(method="POST", json={"deep": [{"reason": text}]}):
+        with pytest.raises(Refused) as refused, publish() as now:
+            disclose_about(proposal, "library.lesson", build_message("公开"), at=now, facts={"lesson": text})
+        assert refused.value.facts["number"] == "138…00"
