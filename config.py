@@ -123,6 +123,10 @@ class Settings:
     bank_review_above: int = 500
     """BANK_REVIEW_ABOVE: whole yuan (default 500). Bank lines explained as not project money need a second person,
     and are flagged for the auditor, when one of them or a place's total for the month is above this amount."""
+    api_apps: tuple[tuple[str, str], ...] = ()
+    """API_APPS: the apps that residents may authorize, as ``NAME=REDIRECT_URI`` separated by commas."""
+    api_rate_limit: int = 600
+    """API_RATE_LIMIT: reads a minute for each caller and worker; a tenth as many writes."""
     log_format: str = "text"
     """LOG_FORMAT: ``text`` (default) or ``json``, one object per line."""
     metrics_token: str = ""
@@ -214,6 +218,8 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
         listen=read.text("LISTEN", ""),
         workers=read.number("WORKERS", 2),
         signer=read.flag("SIGNER", "1"),
+        api_apps=_parse_apps(read.text("API_APPS", "")),
+        api_rate_limit=read.number("API_RATE_LIMIT", 600),
         log_format=read.text("LOG_FORMAT", "text"),
         metrics_token=read.text("METRICS_TOKEN", ""),
         bank_review_above=read.number("BANK_REVIEW_ABOVE", 500),
@@ -275,6 +281,14 @@ def _check(s: Settings) -> None:
         ("openid" in s.oidc_scope.split(), "OIDC_SCOPE", f"is {s.oidc_scope!r}; it must hold openid"),
         (_clock_ok(s.clock), "CLOCK", f"is {s.clock!r}; give +40d, or 2026-03-02T09:00+08:00"),
         *_storage_rules(s),
+        (
+            all(name and _REDIRECT_URI.fullmatch(uri) for name, uri in s.api_apps)
+            and len(dict(s.api_apps)) == len(s.api_apps),
+            "API_APPS",
+            "takes NAME=REDIRECT_URI, separated by commas, each name once; "
+            "the URI starts with https://, http://127.0.0.1 or an app's own scheme such as cn.example.app:/",
+        ),
+        (s.api_rate_limit >= 10, "API_RATE_LIMIT", "must be at least 10"),
         (s.log_format in ("text", "json"), "LOG_FORMAT", f"is {s.log_format!r}; give text or json"),
         (not 0 < len(s.metrics_token) < 16, "METRICS_TOKEN", "needs at least 16 characters"),
         (s.workers >= 1, "WORKERS", "must be at least 1"),
@@ -344,6 +358,18 @@ def _channel_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:
             "needs MICRO_PROJECTS_WECOM_AGENT and MICRO_PROJECTS_WECOM_SECRET too, and they need it",
         ),
     )
+
+
+_REDIRECT_URI = re.compile(
+    r"((https://[\w.-]+|http://127\.0\.0\.1)(:\d+)?|[a-z][a-z0-9-]*\.[a-z0-9.-]+:)(/[\w./~%?&=+-]*)?",
+    re.ASCII,
+)
+
+
+def _parse_apps(text: str) -> tuple[tuple[str, str], ...]:
+    """Split API_APPS into (name, redirect URI) pairs."""
+    entries = (entry.partition("=") for entry in text.split(",") if entry.strip())
+    return tuple((name.strip(), uri.strip()) for name, _, uri in entries)
 
 
 def _storage_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:

@@ -139,6 +139,7 @@ nav:
       - reference/cli.md
       - reference/compatibility.md
       - reference/reports.md
+      - reference/api.md
       - reference/open-data.md
       - reference/round-files.md
       - reference/log-format.md

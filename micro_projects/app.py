@@ -15,6 +15,7 @@ from sqlalchemy.exc import ArgumentError
 from werkzeug.middleware.proxy_fix import ProxyFix
 
 from micro_projects import registry
+from micro_projects.api import pipeline as api
 from micro_projects.community.people.vault import Vault
 from micro_projects.db.engine import configure_engine
 from micro_projects.disclosure.signing.queries import signing_failed
@@ -115,6 +116,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     registry.connect()
     for blueprint in registry.blueprints():
         app.register_blueprint(blueprint)
+    api.init(app)
     app.context_processor(_context)
     if settings.demo:
         from micro_projects.demo import guide

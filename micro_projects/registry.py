@@ -48,6 +48,7 @@ PACKAGES = {
     "founding": "founding",
     "reports": "reports",
     "monitoring": "monitoring",
+    "api": "api",
     "front": "front",
 }
 """Maps each package's short name, used in endpoints and disclosures, to its import path; lowest layer first."""

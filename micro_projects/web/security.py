@@ -12,7 +12,7 @@ from micro_projects.kernel.hostnames import host_of
 
 _POLICY = (
     "default-src 'none'; script-src 'self' 'nonce-{nonce}'; style-src 'self'; img-src 'self' data:; "
-    "font-src 'self'; connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'; "
+    "font-src 'self'; connect-src 'self'; form-action {forms}; frame-ancestors 'none'; base-uri 'none'; "
     "manifest-src 'self'"
 )
 
@@ -23,6 +23,11 @@ def nonce() -> str:
         g.nonce = secrets.token_urlsafe(16)
     value: str = g.nonce
     return value
+
+
+def build_policy(form_target: str = "") -> str:
+    """Return the Content-Security-Policy; `form_target` is another origin to which a form may redirect."""
+    return _POLICY.format(nonce=nonce(), forms=f"'self' {form_target}".strip())
 
 
 def same_site(target: str | None, default: str) -> str:
@@ -56,7 +61,7 @@ def init(app: Flask, base_url: str) -> None:
     @app.after_request
     def headers(response: Response) -> Response:
         """Add the security and Cache-Control headers that the response does not already set."""
-        ours = {"Content-Security-Policy": _POLICY.format(nonce=nonce()), **always}
+        ours = {"Content-Security-Policy": build_policy(), **always}
         if request.endpoint != "static":
             ours["Cache-Control"] = "no-store" if request.method != "GET" else "private, no-cache"
         given = set(response.headers.keys(lower=True))

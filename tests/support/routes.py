@@ -26,6 +26,14 @@ _NEWEST = {
     "proposals.submitting": "SELECT s.code FROM subject s JOIN proposal p ON p.id = s.id WHERE p.state = 'draft' {last}",
 }
 _CODES = {
+    "api_v1": "SELECT code FROM subject WHERE kind = 'proposal' AND code NOT LIKE 'draft-%' {last}",
+    "api_v1.get_batch": "SELECT code FROM subject WHERE kind = 'cycle' {last}",
+    "api_v1.get_notice": "SELECT code FROM notice {last}",
+    "api_v1.get_project": "SELECT code FROM subject WHERE kind = 'project' {last}",
+    "api_v1.get_result": "SELECT code FROM subject WHERE kind = 'round' {last}",
+    "api_v1.get_round": "SELECT code FROM subject WHERE kind = 'round' {last}",
+    "api_v1.get_session": "SELECT code FROM subject WHERE kind = 'session' {last}",
+    "api_v1.get_voter_status": "SELECT code FROM subject WHERE kind = 'round' {last}",
     "bulk": "SELECT code FROM subject WHERE kind = 'cycle' AND code LIKE 'FT-LH-%' {last}",
     "council": "SELECT code FROM subject WHERE kind = 'session' {last}",
     "evaluations": "SELECT s.code FROM subject s JOIN evaluation e ON e.project_id = s.id {last}",
@@ -53,6 +61,8 @@ _CODES = {
     "oversight.visit": "SELECT code FROM inspection {last}",
 }
 _OTHERS = {
+    "api_v1.comment": "SELECT token FROM contribution WHERE kind = 'comment' {last}",
+    "api_v1.token": "SELECT token FROM file WHERE public ORDER BY id DESC LIMIT 1",
     "log": "SELECT code FROM log {last}",
     "index": "SELECT 0",
     "name": "SELECT 'text'",

@@ -14,6 +14,7 @@ from support.sent_again import LISTED
 
 def test_every_other_form_leads_on(app: Flask) -> None:
     posts = {r.endpoint for r in app.url_map.iter_rules() if "POST" in (r.methods or ())}
+    posts = {name for name in posts if not name.startswith("api_v1.")}  # JSON, not forms
     stay = {name for name in posts if not leads_on(app.view_functions[name], 3, set())}
     assert stay == set(LISTED)
 

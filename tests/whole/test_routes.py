@@ -90,6 +90,7 @@ def test_a_write_is_never_open_to_everybody(app: Flask) -> None:
     }
     assert posts >= BY_CODE
     others = {
+        "api_v1.issue_token",
         "front.preferences",
         "notices.cosign",
         "people.sign_in_code",
@@ -109,7 +110,8 @@ def test_no_view_is_reached_by_another_method_or_by_a_form_without_its_token(
     for rule in app.url_map.iter_rules():
         assert rule.methods <= {"GET", "HEAD", "OPTIONS", "POST"}, rule
         assert rule.provide_automatic_options, f"OPTIONS would reach the view of {rule}"
-        if "POST" in rule.methods:
+        # The API ignores cookies instead: tests/api/test_tokens.py.
+        if "POST" in rule.methods and not rule.endpoint.startswith("api_v1."):
             path = re.sub(r"<(?:any\((\w+))?[^>]+>", lambda found: found[1] or "1", rule.rule)
             with counted() as statements:
                 answer = client.post(path, **asked)

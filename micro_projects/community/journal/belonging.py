@@ -24,6 +24,7 @@ ALONE = frozenset(
         *("people.stop_two_step", "people.open_by_identity", "people.join"),
         *("people.forget_contacts", "people.close_account", "people.forget_person", "delivery.choose"),
         *("places.import_calendar", "project.register_contractor", "bank.enter_account"),
+        *("api.authorize", "api.revoke"),
         *("log.witness", "log.rotate", "log.succeed"),
         *("payee_account.confirm", "payee_account.refuse", "payee_account.replace"),
     }

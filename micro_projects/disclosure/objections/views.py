@@ -49,7 +49,7 @@ ONLY_ONE = 3
 def object_form(code: str) -> Any:
     """Show the form for objecting to a notice."""
     one, form = queries.notice(code), Object()
-    _offered(form, one)
+    offer_subjects(form, one)
     if len(form.about.choices) == ONLY_ONE:
         form.about.data = form.about.choices[-1].value
     return _object_page(one, form)
@@ -60,10 +60,10 @@ def object_form(code: str) -> Any:
 def object_post(code: str) -> Any:
     """File an objection from the submitted form."""
     one = queries.notice(code)
-    form = _offered(Object(), one)
+    form = offer_subjects(Object(), one)
     return handle_form(
         form,
-        lambda at: objection_actions.file_objection(get_actor(), one, _said(form, one), at),
+        lambda at: objection_actions.file_objection(get_actor(), one, read_objection(form, one), at),
         lambda refused: _object_page(one, form, refused),
         lambda made: url_for("notices.objection", code=made.code),
     )
@@ -83,7 +83,7 @@ def enter_form(code: str) -> Any:
 def enter_post(code: str) -> Any:
     """Record an objection that a worker enters on someone's behalf."""
     one = queries.notice(code)
-    form = _offered(Enter(), one)
+    form = offer_subjects(Enter(), one)
     valid = form.validate()
     if valid and form.channel.data == "letter" and not form.box_on.data:
         form.box_on.errors = [_("请填写信投进意见箱的日期。")]
@@ -95,7 +95,7 @@ def enter_post(code: str) -> Any:
     if not valid:
         return _object_page(one, form), 422
     box_on = form.box_on.data if form.channel.data == "letter" else None
-    said, name, phone = _said(form, one), form.name.data or "", form.phone.data or ""
+    said, name, phone = read_objection(form, one), form.name.data or "", form.phone.data or ""
     known = helped(form.resident.data)
     person = known.entry.person_id if known else None
 
@@ -118,7 +118,7 @@ def enter_post(code: str) -> Any:
     )
 
 
-def _offered(form: Object, one: Notice) -> Object:
+def offer_subjects(form: Object, one: Notice) -> Object:
     """Fill the form's choices with the procedure and the notice's subjects, and return it."""
     subjects = queries.subjects(one.id)
     titles = page_queries.described(s.subject for s in subjects)
@@ -137,7 +137,7 @@ def _titled(one: queries.InNotice, described: Described | None) -> str:
     return f"{one.code} {described.title}" if described else one.code
 
 
-def _said(form: Object, one: Notice) -> Said:
+def read_objection(form: Object, one: Notice) -> Said:
     """Return the content of a new objection from the submitted form."""
     about = None
     if form.about.data != PROCEDURE:
@@ -150,7 +150,7 @@ def _object_page(one: Notice, form: Object, refused: Refused | None = None) -> s
     entering = isinstance(form, Enter)
     require(not entering or may(get_actor(), "objection.enter", one.place_id, one.path), NOT_ALLOWED)
     if form.about.choices is None:
-        _offered(form, one)
+        offer_subjects(form, one)
     at = now()
     return render_template(
         "disclosure/objections/enter.html" if entering else "disclosure/objections/object.html",

@@ -107,6 +107,14 @@ def _repeated(round_id: int, entry_id: int, sheet: str) -> str:
     return receipts.repeated(key, round_id, entry_id, sheet) if sheet else ""
 
 
+def recall_receipt(round_: Round, person_id: int, sheet: str, seal: str) -> str | None:
+    """Return the receipt code of the ballot cast with `sheet`; None once it is replaced or the round has closed."""
+    entry_id = queries.voter_of(round_.id, person_id) if seal and round_.state == "open" else None
+    if entry_id is None or not stands(round_.id, entry_id, seal):
+        return None
+    return receipts.new("", _repeated(round_.id, entry_id, sheet)).code
+
+
 def stands(round_id: int, entry_id: int, seal: str) -> bool:
     """Return whether the ballot identified by a receipt's `seal` is still the voter's, not replaced by a later or
     paper one.

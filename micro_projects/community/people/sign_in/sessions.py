@@ -27,6 +27,7 @@ class SignedIn(UserMixin):  # type: ignore[misc]
         `epoch` is the person's session version; `two_steps` is the Unix time of that verification, or None.
         """
         self.full = actor
+        self.epoch = epoch
         self.two_steps = two_steps
         self.held_back = two_steps is None and _asked_of(actor)
         self.actor = _without_offices(actor) if self.held_back else actor

@@ -9,6 +9,8 @@ from micro_projects.supervision.audits.acts import paying as paying_acts
 from micro_projects.supervision.audits.acts import talking as talking_acts
 
 WORDS = talking_acts.WORDS | {
+    "api.authorize": N_("授权应用"),
+    "api.revoke": N_("取消授权"),
     "audit.end": N_("终止审计"),
     "audit.extend": N_("延长审计"),
     "audit.extend_hearing": N_("系统曾无法访问，顺延期限"),
@@ -354,6 +356,7 @@ WORDS = talking_acts.WORDS | {
 WORDS |= ending_acts.WORDS | neighbouring_acts.WORDS | paying_acts.WORDS
 
 TOPICS = {
+    "api.": N_("已授权的应用"),
     "agenda_item.": N_("议题"),
     "argument.": N_("赞成和反对的理由"),
     "audit.": N_("审计"),
