@@ -55,5 +55,11 @@ def test_a_phone_number_in_json_cannot_reach_the_public_log(app, story):
     proposal, text = story.submitted(), "请打13800138000"
     with app.test_request_context(method="POST", json={"deep": [{"reason": text}]}):
         with pytest.raises(Refused) as refused, publish() as now:
-            disclose_about(proposal, "library.lesson", build_message("公开"), at=now, facts={"lesson": text})
+            disclose_about(
+                proposal,
+                "library.lesson",
+                build_message("公开"),
+                at=now,
+                facts={"project": proposal.code, "lesson": text},
+            )
         assert refused.value.facts["number"] == "138…00"
