@@ -89,7 +89,7 @@ def post(
 def _draw_shortfall(by: Actor, cycle_id: int, kind: str, needed: Money, now: datetime) -> None:
     """Transfer what a batch's shared account lacks from the year's other batches, as far as they can spare it."""
     lacking = needed - queries.balance(cycle_id, kind)
-    if lacking <= ZERO:
+    if lacking <= ZERO or freeze_queries.over(cycle_id):  # `_write` refuses a frozen batch
         return
     for giver in year_queries.list_other_batches(cycle_id):
         if amount := min(lacking, year_queries.find_spare(giver.id, kind)):

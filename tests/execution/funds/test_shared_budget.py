@@ -18,6 +18,7 @@ from micro_projects.cycles import queries as cycle_queries
 from micro_projects.cycles.pack import Pack
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.funds import actions, hooks, project_actions
+from micro_projects.execution.funds.freezes import actions as freezes
 from micro_projects.execution.funds.year.queries import find_available, get_last_posting, load_year_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -135,6 +136,20 @@ def test_reserves_belong_to_the_year(first):
             CLOCK_ACTOR, project.subject, Money.yuan(3_000), build_message("批次"), facts, now
         )
     assert find_available(first.cycle_id, "variation_reserve") == Money.yuan(2_000)
+
+
+@pytest.mark.parametrize("frozen", ["giver", "taker"])
+def test_no_money_passes_between_batches_while_one_is_frozen(first, frozen):
+    second = open_batch(first)
+    cycle = first.cycle if frozen == "giver" else second.cycle
+    with begin_write() as now:
+        order = freezes.ask(first.as_("district"), cycle, cycle.subject, "court", "裁定1号", now)
+        freezes.confirm(first.as_("finance"), cycle, order, now)
+    before = get_last_posting(first.cycle_id).id
+    for act, account in (("reserve", "pool"), ("overshoot", "urgent_reserve")):
+        with pytest.raises(Refused, match="not_enough_money" if frozen == "giver" else "money_frozen"):
+            post(second.cycle_id, act, account, "reserved", 10)
+    assert get_last_posting(first.cycle_id).id == before
 
 
 def carry_everything(story):
