@@ -104,3 +104,15 @@ def test_a_flat_workbook_and_its_roll_are_imported_unedited(inside):
     )
     assert "“第2网格”读作“桃源社区2网格”" in roll.output
     assert "500 residents" in roll.output
+
+
+@pytest.mark.founded
+def test_an_unread_sheet_removes_nobody_unasked(inside, tmp_path):
+    first = [["姓名", "证件号码", "户号"], ["赵甲", "NEW0000001", "1栋101"]]
+    second = [["姓名", "证件号码"], ["钱乙", "11010519491231002X"]]
+    file = tmp_path / "roll.xlsx"
+    file.write_bytes(workbook({"一栋": first, "二栋": second, "说明": [["每年更新"]]}))
+    command = [str(file), "--community", "FT-LH", "--whole"]
+    result = CliRunner().invoke(import_roll, command)
+    assert (result.exit_code, "unread sheets (二栋)" in result.output) == (2, True)
+    assert "1 new" in CliRunner().invoke(import_roll, [*command, "--sheet", "一栋"]).output

@@ -73,6 +73,11 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
         raise click.UsageError(
             "--whole would remove the people in hidden rows: add --hidden-rows skip or --hidden-rows read"
         )
+    if whole and not choices.sheets and (unread := roll_file.list_unread_rolls(_read(file), asked.layouts)):
+        raise click.UsageError(
+            f"--whole would remove the people on unread sheets ({', '.join(unread)}): "
+            f"import each sheet without --whole, or add --sheet '{asked.sheet}' if that is the whole roll"
+        )
     compared = comparing.renewal(place, checked.lines)
     stop_at_faults(compared.comparison.faults, asked)
     _say([note(one) for one in (*compared.guesses(), *compared.doubts())])

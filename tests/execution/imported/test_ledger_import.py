@@ -5,11 +5,12 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from makers.ledgers import FINISHED, RUNNING, import_rows, write_ledger
+from makers.ledgers import FINISHED, HEADINGS, RUNNING, import_rows, write_ledger
 from micro_projects.demo.visitor import Page
 from micro_projects.execution.commands import projects
 from micro_projects.execution.imported import queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
+from support.first_day import workbook
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
@@ -73,3 +74,13 @@ def test_a_changed_line_is_imported_only_after_withdrawal(client):
     assert client.post(f"{URL}/FT-LH-2025-TZ001/withdraw", data={"reason": "已付写错了"}).status_code == 303
     assert "TZ001" not in client.get("/c/FT-LH/projects").text
     assert import_rows(CLOCK_ACTOR, changed) == 1
+
+
+def test_a_second_sheet_is_asked_about_and_named_as_unread(tmp_path):
+    rows = {"往年": FINISHED, "今年": RUNNING}
+    file = tmp_path / "ledger.xlsx"
+    file.write_bytes(workbook({name: [HEADINGS.split(","), row.split(",")] for name, row in rows.items()}))
+    asked = CliRunner().invoke(projects, ["import", str(file)])
+    assert (asked.exit_code, "--sheet" in asked.output) == (2, True)
+    chosen = CliRunner().invoke(projects, ["import", str(file), "--sheet", "今年"])
+    assert (chosen.exit_code, "往年" in chosen.output) == (0, True)

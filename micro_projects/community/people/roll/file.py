@@ -15,6 +15,7 @@ from micro_projects.community.people.roll.table import DOORS, HOME, ROLL, WITH_H
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.community.places.naming import shorten_grid
+from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import N_, Refused
 from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.kinds import compact
@@ -72,6 +73,18 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
     ]
     adults = [line for line in lines if line.line not in children]
     return Checked(adults, faults, sorted(children), build_preview(table, WITH_HOME, told, faults))
+
+
+def list_unread_rolls(data: bytes, layouts: Sequence[tables.Layout]) -> list[str]:
+    """Return the names of the sheets that were not read although they contain ID numbers."""
+    unread = {one.sheet for one in layouts if not one.kind}
+    sheets = next(iter(tables.read_workbook(data).ways())) if unread else ()
+    return [
+        sheet.name
+        for sheet in sheets
+        if sheet.name in unread
+        and any(RESIDENT_ID.fullmatch(str(cell).strip()) for row in sheet.rows for cell in row)
+    ]
 
 
 def _is_door(heading: str) -> bool:
