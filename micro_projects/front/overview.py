@@ -33,7 +33,7 @@ def build_overview(place: Place, cycle: Cycle, now: datetime) -> dict[str, Any]:
     return {
         "totals": load_year_totals(place.id, cycle.year),
         "proposals": [row for row in proposals if row.state not in _NOT_FEATURED][:PROPOSALS],
-        "proposal_states": life.state_names(cycle.pack.resolve_by),
+        "proposal_states": life.get_list_labels(cycle.pack),
         "proposal_tones": life.TONES,
         "running": [row for row in projects if row.stage == "running"],
         "finished": [row for row in projects if row.stage == "finished"],

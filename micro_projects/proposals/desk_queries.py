@@ -145,14 +145,14 @@ def _theirs(actor: Actor) -> Subquery:
 
 def _lacking(waiting: Sequence[tuple[Proposal, Cycle]]) -> dict[int, DeskItem]:
     """Return, by proposal id, a task item for each of these proposals that lacks ballot conditions."""
-    freezes = {cycle.id: cycle for _, cycle in waiting}
-    until = {one: condition_queries.freeze_by(cycle) for one, cycle in freezes.items()}
+    procedures = {(cycle, proposal.simplified) for proposal, cycle in waiting}
+    until = {one: condition_queries.find_deadline(*one) for one in procedures}
     lines = condition_queries.load_conditions([p for p, _ in waiting])
     items = {}
     for proposal, cycle in waiting:
         lacks = condition_rules.unmet(lines[proposal.id])
         if lacks:
-            item = _item(CONDITIONS, "proposals.conditions", proposal, until[cycle.id])
+            item = _item(CONDITIONS, "proposals.conditions", proposal, until[cycle, proposal.simplified])
             items[proposal.id] = replace(item, blocked=tuple(CONDITION_NAMES[kind] for kind in lacks))
     return items
 

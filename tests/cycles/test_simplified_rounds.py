@@ -11,6 +11,7 @@ from makers.projects import Works
 from makers.proposals import OTHER, TEXT
 from makers.resolving import faults
 from makers.simplified import TEA, Batch
+from makers.visits import Visits
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.presets import build_pack
 from micro_projects.cycles.queries import phases
@@ -21,7 +22,7 @@ from micro_projects.execution.milestones.models import Milestone
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.ops.doctor import examine
-from micro_projects.proposals import due_queries, hooks
+from micro_projects.proposals import desk_queries, due_queries, hooks
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.transactions import begin_write
 
@@ -131,3 +132,23 @@ def test_a_variation_beyond_the_limit_changes_the_procedure(
         variations.confirm_variation(works.as_("officer"), works.project, now)
     assert works.project.simplified == simplified
     assert ("一般程序" in client.get(f"/projects/{works.code}").text) != simplified
+
+
+def test_tasks_reminders_and_lists_follow_each_proposals_procedure(batch):
+    batch.begin(build_pack())
+    small, large = batch.review(), batch.review(OTHER, "resident02")
+    batch.close_window()
+    batch.clear_notice(large, "D1")
+    with begin_write() as now:
+        conditions.opine(batch.as_("officer"), large, large.estimate, now)
+    batch.carry_all()
+    due = {one.facts["title"]: one.deadline for one in desk_queries.desk(batch.as_("worker1"), batch.now)}
+    assert due[small.title] == newest(small, "D2").ends_at
+    assert due[large.title] > newest(large, "D2").ends_at
+    visits = Visits(batch.app, batch.clock)
+    assert "签字盖章的原件" in visits.sees("resident01", "/letters")
+    assert "签字盖章的原件" not in visits.sees("resident02", "/letters")
+    batch.meet_conditions(small)
+    batch.clear_notice(small, "D2")
+    for url in ("/c/FT-LH", "/c/FT-LH/2026/proposals"):
+        assert "已交付表决" in visits.sees("", url)

@@ -14,6 +14,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
+from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.redactions.telling import or_blank
 from micro_projects.extensions import db
 from micro_projects.proposals import hookspecs as proposal_hooks
@@ -68,6 +69,18 @@ def freeze_by(cycle: Cycle) -> datetime | None:
     """
     first = queries.first_notice(cycle.id, "D2")
     return freezes(cycle, first.posted_at if first else None)
+
+
+def find_deadline(cycle: Cycle, simplified: bool) -> datetime | None:
+    """Return when the conditions of one procedure's proposals are due, or None before its deliberation notice.
+
+    Simplified proposals can be decided as soon as that notice ends.
+    """
+    query = select(Notice).filter_by(cycle_id=cycle.id, kind="D2", simplified=simplified)
+    first = db.session.scalar(query.order_by(Notice.id).limit(1))
+    if first is None:
+        return None
+    return first.ends_at if simplified else freezes(cycle, first.posted_at)
 
 
 def freezes(cycle: Cycle, first_d2: datetime | None, calendar: int = 0) -> datetime | None:

@@ -47,16 +47,17 @@ class _Waits(NamedTuple):
     since: datetime
     cycle: Cycle
     first_d2: datetime
+    simplified: bool
 
 
 def _waiting() -> list[_Waits]:
-    """Return (proposal id, waiting since, cycle, time of its first deliberation notice) for proposals that the
-    council advanced to the ballot, in open cycles with such a notice.
-    """
+    """Return the advanced proposals of open cycles, once their procedure has a deliberation notice."""
     first = select(func.min(Notice.posted_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D2")
-    posted = first.correlate(Cycle).scalar_subquery()
+    posted = (
+        first.where(Notice.simplified == Proposal.simplified).correlate(Cycle, Proposal).scalar_subquery()
+    )
     query = (
-        select(Proposal.id, Proposal.state_since, Cycle, posted)
+        select(Proposal.id, Proposal.state_since, Cycle, posted, Proposal.simplified)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(Proposal.state == "advanced", Cycle.state == "open", posted.is_not(None))
@@ -81,6 +82,8 @@ def soon(now: datetime) -> Iterator[Due]:
             for left in DAYS_LEFT
             if left < days
         }
+        if one.simplified:  # its short notice leaves time for only one reminder
+            at = {0: max(one.since, one.first_d2)}
         reached = [left for left, moment in at.items() if moment <= now]
         if reached and f"{one.proposal_id}:{min(reached)}" not in done:
             yield Due(f"{one.proposal_id}:{min(reached)}", at[min(reached)])
@@ -90,7 +93,7 @@ def remind(due: Due, now: datetime) -> None:
     """Notify the author of any signed documents that the proposal still lacks."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
     lacks = [kind for kind in conditions.unmet(proposal) if kind in WRITTEN]
-    until = conditions.freeze_by(queries.cycle_of(proposal))
+    until = conditions.find_deadline(queries.cycle_of(proposal), proposal.simplified)
     if lacks and until and now < until:
         told = build_message(
             REMIND, title=proposal.title, why=[build_message(LACKS[kind]) for kind in lacks], until=until

@@ -17,7 +17,7 @@ from micro_projects.proposals.listing import card_queries
 from micro_projects.proposals.listing.queries import counts_and_stopped
 from micro_projects.proposals.points import queries as points
 from micro_projects.proposals.points.showing import Row, located
-from micro_projects.proposals.proposal.life import GROUPS, STEPS, TONES, state_names
+from micro_projects.proposals.proposal.life import GROUPS, STEPS, TONES, get_list_labels
 from micro_projects.web import paging
 from micro_projects.web.list_controls import build_list_url, list_options, read_choice
 
@@ -62,7 +62,7 @@ def render_proposals(community: Place, cycle: Cycle) -> str:
         first_url=build_list_url() if paging.after() else "",
         total=sum(counts.values()) - ordered,
         stopped=dict.fromkeys(stopped, STEPS["proposal.stop"]),
-        states=state_names(cycle.pack.resolve_by),
+        states=get_list_labels(cycle.pack),
         tones=TONES,
     )
 
