@@ -10,7 +10,7 @@ from typing import Any, ClassVar, Generic, TypeVar
 
 from flask import request
 from flask_babel import lazy_gettext as _l
-from wtforms import HiddenField
+from wtforms import FormField, HiddenField
 from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.actions import attach_file
@@ -190,7 +190,11 @@ class BulkTable(ABC, Generic[Record]):
         """Return each error as (the id of its element, the parts of its message)."""
         errors: list[tuple[str, list[object]]] = []
         for heading, form in self.sections.items():
-            errors += [(field.id, [heading, field.label.text, error]) for field, error in mistakes(form)]
+            for outer in form:
+                where = [heading, outer.label.text] if isinstance(outer, FormField) else [heading]
+                errors += [
+                    (field.id, [*where, field.label.text, error]) for field, error in mistakes([outer])
+                ]
         for row in self.rows:
             name = f"{row.code} {row.title}"
             errors += [(field.id, [name, field.label.text, error]) for field, error in mistakes(row.form)]

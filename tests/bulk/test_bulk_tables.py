@@ -223,3 +223,13 @@ def test_unposted_notice_is_ticked(app, story):
         pass
     Person(app, "worker1").press(URL + "posting", SUBMIT, board="东门", photo=upload(), photo_alt="公告栏")
     assert list(db.session.scalars(select(PostingReport.board))) == ["东门"]
+
+
+@pytest.mark.integration
+def test_risk_errors_and_preview_name_the_aspect(app, deliberating):
+    worker = Person(app, "worker1")
+    worker.client.confirms = False
+    page = worker.press(URL + "conditions", SUBMIT, 422, **{"risk-who": "社区工作站"})
+    assert f"风险评估：{ASPECTS['noise']}：发生的可能性" in page.text
+    preview = worker.press(page, SUBMIT, **{f"risk-{aspect}-likelihood": "0" for aspect in ASPECTS})
+    assert f">{ASPECTS['noise']}</th>" in preview.html

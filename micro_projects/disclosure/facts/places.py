@@ -113,6 +113,7 @@ TENTHS = frozenset({"satisfaction"})
 """Keys whose integers are tenths."""
 
 COLUMNS: Mapping[str, tuple[str, ...]] = {
+    "aspects": ("aspect", "likelihood", "severity", "affected", "harm", "measure"),
     "by_act": ("act", "fen", "from", "to"),
     "by_project": ("project", "public", "others", "paid", "retention", "back"),
     "decided": (
