@@ -66,7 +66,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
     )
     milestones = [line.milestone for line in lines]
     done = rules.progress([(m.weight, m.state) for m in milestones])
-    waits = [wait_shown(w, now) for w in queries.waits(project.id)]
+    waits = [wait_shown(w, now, project.purchase) for w in queries.waits(project.id)]
     plan = (
         milestone_plan.plan(contract, milestones, whole.pause.at if whole.pause else now)
         if contract
@@ -246,11 +246,11 @@ def _flow(whole: page_queries.ProjectPage) -> dict[str, Any]:
     }
 
 
-def wait_shown(wait: Wait, now: datetime) -> dict[str, Any]:
+def wait_shown(wait: Wait, now: datetime, purchase: str = "") -> dict[str, Any]:
     """Return an open task's translated description, responsible party, deadline and lateness for display."""
     return {
         "what": format_message(_(rules.WAITS[wait.what]), {"title": wait.title}, language()),
-        "holder": _(rules.HOLDERS[rules.held_by(wait.what, wait.holder)]),
+        "holder": _(rules.HOLDERS[rules.held_by(wait.what, wait.holder, purchase)]),
         "due_at": wait.due_at,
         "late": wait.due_at is not None and wait.due_at <= now and wait.what not in ASKS,
     }

@@ -28,7 +28,7 @@ def list_late_projects(actor: Actor, now: datetime) -> list[DeskItem]:
     by_project = rules.group_rows(queries.list_late_tasks(condition, now), lambda task: task.code)
     items = []
     for task, *_later in list(by_project.values())[:MOST]:
-        holder = build_message(HOLDERS[held_by(task.what, task.holder)])
+        holder = build_message(HOLDERS[held_by(task.what, task.holder, task.purchase)])
         facts = {"code": task.code, "title": task.title, "holder": holder}
         items.append(DeskItem(CHASE, "projects.project", {"code": task.code}, task.due_at, facts))
     return items

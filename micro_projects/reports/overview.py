@@ -113,4 +113,8 @@ def describe_task(task: queries.LateTask, now: datetime) -> tuple[str, str, int]
     """Return what is overdue, who must do it, and which day of the delay today is."""
     last_day = (task.due_at - datetime.resolution).astimezone(ZONE).date()
     days = max(1, (now.astimezone(ZONE).date() - last_day).days)
-    return _(WAITS[task.what], title=task.detail), _(HOLDERS[held_by(task.what, task.holder)]), days
+    return (
+        _(WAITS[task.what], title=task.detail),
+        _(HOLDERS[held_by(task.what, task.holder, task.purchase)]),
+        days,
+    )

@@ -162,13 +162,14 @@ class LateTask(NamedTuple):
     detail: str
     holder: str
     due_at: datetime
+    purchase: str
 
 
 def list_late_tasks(condition: ColumnElement[bool], now: datetime) -> list[LateTask]:
     """Return the overdue tasks that meet a condition on `Wait` or the project's `SubjectRow`, oldest first."""
     query = (
         select(SubjectRow.code, Project.title, SubjectRow.place_id)
-        .add_columns(Wait.what, Wait.title, Wait.holder, Wait.due_at)
+        .add_columns(Wait.what, Wait.title, Wait.holder, Wait.due_at, Project.purchase)
         .join_from(Wait, Project, Project.id == Wait.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .where(Wait.met_at.is_(None), Wait.due_at <= now, Wait.holder != "residents", condition)

@@ -104,7 +104,7 @@ def _late(month: Month) -> Iterator[Sentence]:
     """Yield a sentence for each of up to `MOST_LATE` overdue tasks, then one counting the rest."""
     for wait in month.late[:MOST_LATE]:
         what = build_message(rules.WAITS[wait.what], title=wait.title)
-        holder = build_message(rules.HOLDERS[rules.held_by(wait.what, wait.holder)])
+        holder = build_message(rules.HOLDERS[rules.held_by(wait.what, wait.holder, month.project.purchase)])
         yield build_message(LATE, what=what, holder=holder, due=wait.due_at)
     if len(month.late) > MOST_LATE:
         yield build_message(MORE_LATE, more=len(month.late) - MOST_LATE)

@@ -49,7 +49,7 @@ def plan(code: str) -> Any:
         done=rules.progress([(m.weight, m.state) for m in milestones]),
         pauses=queries.pauses(project.id),
         variations=queries.variations(project.id),
-        waits=[pages.wait_shown(wait, at) for wait in queries.waits(project.id)],
+        waits=[pages.wait_shown(wait, at, project.purchase) for wait in queries.waits(project.id)],
         steps=pages.course(whole),
         milestone_states=MILESTONE_STATES,
         variation_states=VARIATION_STATES,

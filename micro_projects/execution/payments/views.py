@@ -163,7 +163,7 @@ def _conditions(
         {
             "met": one.met,
             "text": payment_conditions.shown(one),
-            "holder": _(rules.HOLDERS[one.holder]) if one.holder else "",
+            "holder": _(rules.HOLDERS[rules.held_by("", one.holder, project.purchase)]) if one.holder else "",
         }
         for one in conditions
     ]

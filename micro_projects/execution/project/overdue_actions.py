@@ -96,7 +96,7 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     wait.overdue_at = now
     db.session.flush()
     journal.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
-    held_by = rules.held_by(wait.what, wait.holder)
+    held_by = rules.held_by(wait.what, wait.holder, project.purchase)
     holder = rules.HOLDERS[held_by]
     told = {h.person_id for h in people.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))}
     told |= _holders(project, wait, now)

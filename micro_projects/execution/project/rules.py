@@ -136,8 +136,10 @@ WAITS = {
 """Labels for the kinds of project task."""
 
 
-def held_by(what: str, holder: str) -> str:
+def held_by(what: str, holder: str, purchase: str = "") -> str:
     """Return the code of the party to display as responsible for the project task `what`: `holder`, or `mender`
-    (the repairing company) for a warranty repair.
+    (the repairing company) for a warranty repair. In a `purchase`, a worker has the contractor's tasks.
     """
+    if purchase and holder == "contractor" and what != "mend":
+        return "worker"
     return "mender" if what == "mend" else holder

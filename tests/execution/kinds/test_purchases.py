@@ -195,3 +195,16 @@ def test_a_terminated_purchase_returns_all_its_money(works, forms):
             text(f"INSERT INTO purchase_receipt ({columns}) SELECT {columns} FROM purchase_receipt")
         )
     assert findings() == [f"project {works.code}: payment 1 differs from its receipts"]
+
+
+@pytest.mark.integration
+def test_the_buyers_overdue_task_names_a_worker(works, forms):
+    works.born(COST, "goods")
+    forms.record_purchase()
+    forms.submit(SUPERVISOR, "/acceptance/items/1/fail", text="多算了一箱。")
+    forms.cosign()
+    works.pass_days(45)
+    inbox = forms.sign_in("officer").get("/letters").text
+    assert "社区工作者" in inbox
+    assert "承接单位" not in inbox
+    assert "承接单位" not in forms.open("", "").text
