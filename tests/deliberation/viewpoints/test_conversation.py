@@ -11,6 +11,7 @@ import sqlalchemy as sa
 from deliberation.viewpoints.conftest import SEEDS, Talk
 from sqlalchemy.exc import DatabaseError, IntegrityError
 
+from makers.visits import Visits
 from micro_projects.community.journal.models import JournalEntry
 from micro_projects.community.people.models import RollEntry
 from micro_projects.compat.legacy import deliberation
@@ -438,3 +439,10 @@ def test_an_answer_twice_at_once_is_one_row(talk: Talk) -> None:
     with pytest.raises(IntegrityError):
         db.session.execute(sa.text(STANCE + "SELECT statement_id, entry_id, conversation_id, 0 FROM stance"))
     db.session.rollback()
+
+
+def test_an_open_survey_is_in_the_inbox_until_answered(talk):
+    visits = Visits(talk.app, talk.clock)
+    assert "请表态：电动车" in visits.sees("resident45", "/letters")
+    talk.answer("resident45", s1="agree")
+    assert "请表态：电动车" not in visits.sees("resident45", "/letters")
