@@ -42,6 +42,7 @@ def test_creates_one_community_and_no_district(app, client):
     assert count_residents(app) == 2
     plan = admin.get(f"/c/{PLACE}/cycles/new").form(names=frozenset({"pool"})).values
     assert (plan["pool"], plan["seconders"]) == (["200000.00"], ["2"])
+    assert "身份证" not in client.get(f"/c/{PLACE}").text
     assert "钱复" in client.get(f"/c/{PLACE}/responsibilities").text
     assert client.post("/start/community", data=ANSWERS).status_code == 409
 
