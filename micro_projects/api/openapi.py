@@ -23,14 +23,14 @@ class _Api(Api):  # type: ignore[misc]  # the library has no types
 
 
 @cache
-def build_document() -> dict[str, Any]:
-    """Return the OpenAPI 3.1 document."""
+def build_document(base_url: str) -> dict[str, Any]:
+    """Return the OpenAPI 3.1 document of the site at `base_url`."""
     # On the real application, flask-smorest would replace the HTML error pages with JSON and slow every start.
     scratch = Flask(__name__)
     api = _Api(scratch, spec_kwargs={"title": "Micro-projects", "version": "1", "openapi_version": "3.1.0"})
     flow = {
-        "authorizationUrl": "/oauth/authorize",
-        "tokenUrl": f"{PREFIX}/token",
+        "authorizationUrl": f"{base_url}/oauth/authorize",
+        "tokenUrl": f"{base_url}{PREFIX}/token",
         "scopes": {scope: in_english(label, "api.po") for scope, label in SCOPES.items()},
     }
     api.spec.components.security_scheme("resident", {"type": "oauth2", "flows": {"authorizationCode": flow}})

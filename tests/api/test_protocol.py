@@ -63,3 +63,15 @@ def test_a_phone_number_in_json_cannot_reach_the_public_log(app, story):
                 facts={"project": proposal.code, "lesson": text},
             )
         assert refused.value.facts["number"] == "138…00"
+
+
+@pytest.mark.each_database
+@pytest.mark.database_specific
+def test_lists_filter_by_community(voting, connect, founded):
+    api = connect()
+    for name, count in {"batches": 1, "proposals": 3, "sessions": 0, "rounds": 1, "projects": 0}.items():
+        assert len(api.get(f"/{name}?community=FT-LH")["items"]) == count
+        assert api.get(f"/{name}?community={founded.other.code}")["items"] == []
+    assert api.get("/notices?community=FT-LH&limit=1")["next_cursor"]
+    assert [item["title"] for item in api.get("/proposals?q=照明&batch=FT-LH-2026")["items"]] == ["夜间照明"]
+    assert api.get("/proposals?q=%25")["items"] == api.get("/proposals?state=pooled")["items"] == []

@@ -1,0 +1,122 @@
+"""The API against its OpenAPI document, on the demo's data and in this process."""
+
+from collections import Counter
+
+import pytest
+from hypothesis import HealthCheck, Phase, given, seed
+from hypothesis import settings as hypothesis_settings
+
+from micro_projects.api.openapi import list_operations
+from micro_projects.db.engine import create_engine
+from micro_projects.demo import snapshot
+from micro_projects.kernel.clock import ManualClock
+from micro_projects.ops import migrations
+from support.statements import VISITOR, counted
+
+pytestmark = pytest.mark.slow
+LISTS = ("communities", "batches", "proposals", "sessions", "notices", "rounds", "projects")
+EXAMPLES = 12
+
+
+@pytest.fixture
+def clock(home):
+    return ManualClock(snapshot.unpack(home))
+
+
+@pytest.fixture
+def database_url(home, clock):
+    url = f"sqlite:///{home / snapshot.DATABASE}"
+    engine = create_engine(url)
+    migrations.upgrade(engine)
+    engine.dispose()
+    return url
+
+
+@pytest.fixture
+def environment(environment):
+    return environment | {"MICRO_PROJECTS_API_RATE_LIMIT": "1000000"}
+
+
+@pytest.fixture
+def schema(app):
+    import schemathesis  # slow to import, and the fast tier collects this file
+
+    return schemathesis.openapi.from_wsgi("/api/v1/openapi.json", app)
+
+
+def read_all(api, name, limit):
+    """Follow a list's cursors; return its items and the distinct query counts of its pages."""
+    items, counts, cursor = [], set(), ""
+    while cursor is not None:
+        with counted() as statements:
+            page = api.get(f"/{name}?limit={limit}" + (f"&cursor={cursor}" if cursor else ""))
+        items += page["items"]
+        counts.add(len(statements))
+        cursor = page["next_cursor"]
+    return items, counts
+
+
+def test_lists_page_with_constant_queries_and_every_record_fits_its_schema(connect, client, schema):
+    schema.validate()
+    api = connect()
+    for name in LISTS:
+        items, counts = read_all(api, name, 100)
+        assert len({item["code"] for item in items}) == len(items) > 1, name
+        assert read_all(api, name, 1) == (items, counts), name
+        assert counts == {2 if name == "batches" else 1}, name
+        assert name == "batches" or client.get(items[0]["url"]).status_code == 200
+        argument = "place" if name == "communities" else "code"
+        operation = schema[f"/api/v1/{name}/{{{argument}}}"]["GET"]
+        for item in items:
+            with counted() as statements:
+                response = operation.Case(path_parameters={argument: item["code"]}).call()
+            operation.validate_response(response)
+            assert response.json().items() >= item.items()
+            assert len(statements) <= VISITOR
+
+
+def find_targets(api):
+    """Return real path parameters by resource, so that generated requests get past the 404."""
+    round_ = api.get("/rounds?community=FT-LH")["items"][-1]["code"]
+    proposals = (item["code"] for item in api.get("/proposals?community=FT-LH&limit=100")["items"])
+    proposal, comments = next(
+        (p, items) for p in proposals if (items := api.get(f"/proposals/{p}/comments")["items"])
+    )
+    targets = {name: {"code": api.get(f"/{name}?community=FT-LH")["items"][0]["code"]} for name in LISTS[1:]}
+    return targets | {
+        "communities": {"place": "FT-LH"},
+        "proposals": {"code": proposal, "comment": comments[0]["code"]},
+        "rounds": {"code": round_},
+    }
+
+
+def test_generated_requests_find_no_fault(connect, schema):
+    from schemathesis import GenerationMode
+    from schemathesis.specs.openapi.checks import positive_data_acceptance
+
+    api, statuses = connect("resident01"), Counter()
+    targets = find_targets(api)
+
+    def fuzz(operation, mode):
+        @seed(1)
+        @hypothesis_settings(
+            max_examples=EXAMPLES, phases=[Phase.generate], suppress_health_check=list(HealthCheck)
+        )
+        @given(operation.as_strategy(generation_mode=mode))
+        def run(case):
+            # A token for each revocation. Business rules may refuse what the schema allows.
+            headers = (connect("resident01") if operation.path.endswith("/revoke") else api).headers
+            options = {"headers": headers, "excluded_checks": [positive_data_acceptance]}
+            statuses[case.call_and_validate(**options).status_code] += 1
+            if case.path_parameters and (real := targets.get(operation.path.split("/")[3])):
+                case.path_parameters = {name: real[name] for name in case.path_parameters}
+                statuses[case.call_and_validate(**options).status_code] += 1
+
+        run()
+
+    for method, path, described in list_operations(schema.raw_schema):
+        fuzz(schema[path][method], GenerationMode.POSITIVE)
+        if described.keys() & {"parameters", "requestBody"}:
+            fuzz(schema[path][method], GenerationMode.NEGATIVE)
+    assert statuses.keys() >= {200, 201, 204, 404, 409, 422}
+    assert not statuses.keys() & {401, 429}
