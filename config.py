@@ -13,16 +13,19 @@ import secrets
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, replace
 from difflib import get_close_matches
+from importlib.util import find_spec
 from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
+from micro_projects.community.delivery.template_rules import REQUIRED, TEMPLATES
 from micro_projects.kernel import atomic_file, shared_folder
 from micro_projects.kernel.clock import Clock, KeptClock, RehearsalClock, clock_from
 from micro_projects.kernel.hostnames import exchanged
 
 PREFIX = "MICRO_PROJECTS_"
 LOCALES = ("zh", "en")
+SMS_SDKS = {"aliyun": "alibabacloud_dysmsapi20170525", "tencent": "tencentcloud"}
 
 
 class WrongSetting(Exception):  # noqa: N818 - read by a person at start
@@ -131,6 +134,38 @@ class Settings:
     """LOG_FORMAT: ``text`` (default) or ``json``, one object per line."""
     metrics_token: str = ""
     """METRICS_TOKEN: enables ``/metrics`` for requests with ``Authorization: Bearer …``; at least 16 characters."""
+    sms_provider: str = ""
+    """SMS_PROVIDER: ``aliyun`` or ``tencent``, which send approved templates, instead of a gateway at SMS_URL."""
+    sms_key: str = ""
+    """SMS_KEY: the provider's AccessKey ID or SecretId. No other source of credentials is consulted."""
+    sms_secret: str = ""
+    """SMS_SECRET: the provider's AccessKey secret or SecretKey."""
+    sms_sign: str = ""
+    """SMS_SIGN: the approved signature (短信签名), without brackets."""
+    sms_templates: str = ""
+    """SMS_TEMPLATES: the approved templates' IDs: ``code=ID activation=ID news=ID …``."""
+    sms_app: str = ""
+    """SMS_APP: Tencent Cloud's SdkAppId."""
+    sms_region: str = "ap-guangzhou"
+    """SMS_REGION: Tencent Cloud's region."""
+    sms_endpoint: str = ""
+    """SMS_ENDPOINT: base URL of the provider's API, if it is not the public one."""
+    wechat_app: str = ""
+    """WECHAT_APP: AppID of a verified WeChat service account; enables signing in with WeChat."""
+    wechat_secret: str = ""
+    """WECHAT_SECRET: its AppSecret."""
+    wechat_template: str = ""
+    """WECHAT_TEMPLATE: ID of its message template; enables notifications through WeChat."""
+    wechat_fields: str = ""
+    """WECHAT_FIELDS: that template's fields, such as ``thing1 time2``."""
+    wechat_url: str = "https://api.weixin.qq.com"
+    """WECHAT_URL: base URL of the WeChat API."""
+    wechat_auth_url: str = "https://open.weixin.qq.com"
+    """WECHAT_AUTH_URL: base URL of WeChat's authorisation page."""
+    icp_number: str = ""
+    """ICP_NUMBER: the site's ICP filing number (备案号), shown in the footer."""
+    storage_addressing: str = "auto"
+    """STORAGE_ADDRESSING: ``virtual`` puts the bucket in the host name, ``path`` in the path; default ``auto``."""
 
     def clock_now(self) -> Clock:
         """Return the time source: the one set by CLOCK, or a demo's or rehearsal's, which is persisted in HOME."""
@@ -143,14 +178,20 @@ class Settings:
 
     @property
     def channels(self) -> frozenset[str]:
-        """Return the names of the configured delivery channels (``mail``, ``sms``, ``wecom``, ``robot``)."""
+        """Return the names of the configured delivery channels."""
         named = {
             "mail": self.smtp_url,
-            "sms": self.sms_url,
+            "sms": self.sms_url or self.sms_provider,
+            "wechat": self.wechat_template,
             "wecom": self.wecom_corp,
             "robot": self.wecom_robots,
         }
         return frozenset(channel for channel, setting in named.items() if setting)
+
+    @property
+    def sms_template_ids(self) -> dict[str, str]:
+        """Return the provider's template IDs by template name."""
+        return {name: id_ for name, _, id_ in (one.partition("=") for one in self.sms_templates.split())}
 
     @property
     def robots(self) -> dict[str, str]:
@@ -214,6 +255,22 @@ def from_environment(env: Mapping[str, str] | None = None) -> Settings:
         wecom_secret=read.text("WECOM_SECRET", ""),
         wecom_robots=read.text("WECOM_ROBOTS", ""),
         wecom_url=read.text("WECOM_URL", "https://qyapi.weixin.qq.com").rstrip("/"),
+        sms_provider=read.text("SMS_PROVIDER", ""),
+        sms_key=read.text("SMS_KEY", ""),
+        sms_secret=read.text("SMS_SECRET", ""),
+        sms_sign=read.text("SMS_SIGN", ""),
+        sms_templates=read.text("SMS_TEMPLATES", ""),
+        sms_app=read.text("SMS_APP", ""),
+        sms_region=read.text("SMS_REGION", "ap-guangzhou"),
+        sms_endpoint=read.text("SMS_ENDPOINT", "").rstrip("/"),
+        wechat_app=read.text("WECHAT_APP", ""),
+        wechat_secret=read.text("WECHAT_SECRET", ""),
+        wechat_template=read.text("WECHAT_TEMPLATE", ""),
+        wechat_fields=read.text("WECHAT_FIELDS", ""),
+        wechat_url=read.text("WECHAT_URL", "https://api.weixin.qq.com").rstrip("/"),
+        wechat_auth_url=read.text("WECHAT_AUTH_URL", "https://open.weixin.qq.com").rstrip("/"),
+        icp_number=read.text("ICP_NUMBER", ""),
+        storage_addressing=read.text("STORAGE_ADDRESSING", "auto"),
         port=read.port(),
         listen=read.text("LISTEN", ""),
         workers=read.number("WORKERS", 2),
@@ -278,6 +335,8 @@ def _check(s: Settings) -> None:
             "needs MICRO_PROJECTS_OIDC_CLIENT_ID and MICRO_PROJECTS_OIDC_CLIENT_SECRET too, and they need it",
         ),
         *_channel_rules(s),
+        *_sms_rules(s),
+        *_wechat_rules(s),
         ("openid" in s.oidc_scope.split(), "OIDC_SCOPE", f"is {s.oidc_scope!r}; it must hold openid"),
         (_clock_ok(s.clock), "CLOCK", f"is {s.clock!r}; give +40d, or 2026-03-02T09:00+08:00"),
         *_storage_rules(s),
@@ -289,6 +348,11 @@ def _check(s: Settings) -> None:
             "the URI starts with https://, http://127.0.0.1 or an app's own scheme such as cn.example.app:/",
         ),
         (s.api_rate_limit >= 10, "API_RATE_LIMIT", "must be at least 10"),
+        (
+            s.storage_addressing in ("auto", "virtual", "path"),
+            "STORAGE_ADDRESSING",
+            "must be auto, virtual or path",
+        ),
         (s.log_format in ("text", "json"), "LOG_FORMAT", f"is {s.log_format!r}; give text or json"),
         (not 0 < len(s.metrics_token) < 16, "METRICS_TOKEN", "needs at least 16 characters"),
         (s.workers >= 1, "WORKERS", "must be at least 1"),
@@ -370,6 +434,57 @@ def _parse_apps(text: str) -> tuple[tuple[str, str], ...]:
     """Split API_APPS into (name, redirect URI) pairs."""
     entries = (entry.partition("=") for entry in text.split(",") if entry.strip())
     return tuple((name.strip(), uri.strip()) for name, _, uri in entries)
+
+
+def _sms_rules(s: Settings) -> Iterator[tuple[object, str, str]]:
+    """Yield the (passed, setting, message) checks for Aliyun and Tencent Cloud."""
+    if s.sms_provider not in SMS_SDKS:
+        yield (
+            not (s.sms_provider or s.sms_key),
+            "SMS_PROVIDER",
+            f"is {s.sms_provider!r}; give aliyun or tencent",
+        )
+        return
+    yield not s.sms_url, "SMS_URL", f"is for a gateway; remove it or {PREFIX}SMS_PROVIDER"
+    for name in ("sms_key", "sms_secret", "sms_sign", *(["sms_app"] if s.sms_provider == "tencent" else [])):
+        yield getattr(s, name), name.upper(), f"is required for {s.sms_provider}"
+    for name, id_ in s.sms_template_ids.items():
+        yield (
+            name in TEMPLATES and re.fullmatch(r"\w+", id_),
+            "SMS_TEMPLATES",
+            f"is wrong at {name!r}; give NAME=ID, separated by spaces, with names from: {' '.join(TEMPLATES)}",
+        )
+    for name in REQUIRED:
+        yield name in s.sms_template_ids, "SMS_TEMPLATES", f"needs {name}=ID; see docs/admin/sms.md"
+    yield not s.sms_endpoint or _is_api_url(s.sms_endpoint, s), "SMS_ENDPOINT", "must be https://HOST"
+    yield (
+        find_spec(SMS_SDKS[s.sms_provider]),
+        "SMS_PROVIDER",
+        f"needs the provider's SDK; install the wheel with the extra [{s.sms_provider}]",
+    )
+
+
+def _wechat_rules(s: Settings) -> Iterator[tuple[object, str, str]]:
+    """Yield the (passed, setting, message) checks for the WeChat official account."""
+    yield (
+        bool(s.wechat_app) == bool(s.wechat_secret),
+        "WECHAT_APP",
+        f"and {PREFIX}WECHAT_SECRET need each other",
+    )
+    yield _is_api_url(s.wechat_url, s), "WECHAT_URL", "must be https://HOST"
+    yield _is_api_url(s.wechat_auth_url, s), "WECHAT_AUTH_URL", "must be https://HOST"
+    if s.wechat_template:
+        yield s.wechat_app, "WECHAT_TEMPLATE", f"needs {PREFIX}WECHAT_APP"
+        yield (
+            re.fullmatch(r"((thing|time)\d+( +|$))+", s.wechat_fields),
+            "WECHAT_FIELDS",
+            "must list the template's fields, all of the types thing or time, such as: thing1 time2",
+        )
+
+
+def _is_api_url(url: str, s: Settings) -> bool:
+    """Return whether a provider's base URL has a host and no path, and uses https in production."""
+    return _names_server(url, "http", "https") and _may_be_asked(url, s.production) and not urlsplit(url).path
 
 
 def _storage_rules(s: Settings) -> tuple[tuple[object, str, str], ...]:

@@ -7,6 +7,7 @@ from datetime import datetime
 from secrets import token_hex
 from typing import Any
 
+from flask import current_app
 from sqlalchemy import insert, update
 
 from micro_projects.community.delivery import hookspecs as delivery_hooks
@@ -38,12 +39,12 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 def choose(by: Actor, channel: str, least: int, address: str, now: datetime, **others: str) -> None:
     """Save the actor's delivery channel ("" for none) and the minimum notification weight (`least`) to forward.
 
-    `address` is for the chosen channel, except SMS, which uses the roll. `others` maps channels to addresses to
+    `address` is for the chosen channel, if that is e-mail or WeCom. `others` maps channels to addresses to
     store; an empty one is deleted. Raises `Refused` if the channel is unavailable or has no address.
     """
     permit(by, "delivery.choose", 0, "")
     require(not channel or channel in queries.channels() & rules.CHANNELS.keys(), rules.NO_CHANNEL)
-    if channel and channel != "sms" and address:
+    if channel in ("mail", "wecom") and address:
         others[channel] = address
     for one, typed in others.items():
         people.keep_address(by.id, ADDRESSES[one], typed, now)
@@ -88,7 +89,7 @@ def announce(
     )
     if "robot" in queries.channels() and place.code in queries.robots():
         lines: list[canonical.Value] = [{"facts": facts, "msgid": sentence.msgid, "url": url}]
-        row = _dispatch(key, "robot", lines, until, now)
+        row = build_dispatch(key, "robot", lines, until, now)
         db.session.add(Dispatch(person_id=None, place_id=place.id, **row))
 
 
@@ -131,7 +132,7 @@ def _by_message(
     if not reached:
         return
     lines: list[canonical.Value] = [{"facts": facts, "msgid": announcement.msgid, "url": announcement.url}]
-    alike = _dispatch("", "", lines, announcement.until, now)
+    alike = build_dispatch("", "", lines, announcement.until, now)
     rows = [
         alike | {"key": f"{announcement.key}-{person_id}", "channel": channel, "person_id": person_id}
         for person_id, channel in reached.items()
@@ -167,7 +168,7 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
             alone = rules.APART if person in apart else 0
             messages = {f"{key}.{n}": [line] for n, line in enumerate(lines[:alone])} | {key: lines[alone:]}
             rows += [
-                {"person_id": person, **_dispatch(own, channel, said, None, now)}
+                {"person_id": person, **build_dispatch(own, channel, said, None, now)}
                 for own, said in messages.items()
                 if said
             ]
@@ -215,11 +216,14 @@ def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) 
     """
     keys = queries.keys([code.activation.person_id for code in leaving])
     rows = []
+    by_template = bool(current_app.extensions["settings"].sms_provider)
     for activation, code in leaving:
+        if by_template and waited_for and activation.channel == "sms" and activation.issued_by is None:
+            continue  # the registration page sends six digits instead
         said = build_message(CODE, until=activation.expires_at)
         lines: list[canonical.Value] = [{"facts": said.kept(), "msgid": said.msgid, "url": ADDRESS}]
         key = f"{rules.ASKED if waited_for else ''}code-{activation.id}"
-        row = _dispatch(key, activation.channel, lines, activation.expires_at, now)
+        row = build_dispatch(key, activation.channel, lines, activation.expires_at, now)
         rows.append(
             row
             | {
@@ -228,18 +232,33 @@ def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) 
                 "sealed": vault().seal(keys[activation.person_id], queries.CODE, code),
             }
         )
-    db.session.execute(insert(Dispatch), rows)
+    if rows:
+        db.session.execute(insert(Dispatch), rows)
 
 
 def send_phone_code(person_id: int, phone: str, code: str, until: datetime, now: datetime) -> None:
-    """Queue an SMS verification code. The number is not on a roll yet, so it is encrypted together with the code."""
-    lines: list[canonical.Value] = [{"facts": {}, "msgid": PHONE_CODE, "url": ""}]
-    row = _dispatch(f"{rules.ASKED}phone-{token_hex(8)}", "sms", lines, until, now)
+    """Queue the SMS code that confirms a new phone number."""
+    _queue_sms_code(f"{rules.ASKED}phone-", PHONE_CODE, person_id, phone, code, until, now)
+
+
+def send_sign_in_code(person_id: int, phone: str, code: str, until: datetime, now: datetime) -> None:
+    """Queue a sign-in code, and expire earlier ones that are still queued."""
+    queued = update(Dispatch).where(Dispatch.state == "waiting", Dispatch.person_id == person_id)
+    db.session.execute(queued.where(Dispatch.key.startswith(rules.SIGN_IN)).values(until=now))
+    _queue_sms_code(rules.SIGN_IN, rules.SIGN_IN_TEXT, person_id, phone, code, until, now)
+
+
+def _queue_sms_code(
+    prefix: str, msgid: str, person_id: int, phone: str, code: str, until: datetime, now: datetime
+) -> None:
+    """Queue a six-digit code, encrypted together with the only number that it may go to."""
+    lines: list[canonical.Value] = [{"facts": {}, "msgid": msgid, "url": ""}]
+    row = build_dispatch(prefix + token_hex(8), "sms", lines, until, now)
     row["sealed"] = vault().seal(queries.keys([person_id])[person_id], queries.CODE, f"{code} {phone}")
     db.session.add(Dispatch(person_id=person_id, **row))
 
 
-def _dispatch(
+def build_dispatch(
     key: str, channel: str, lines: list[canonical.Value], until: datetime | None, now: datetime
 ) -> dict[str, object]:
     """Return the column values of a new outgoing message in the delivery queue, without its recipient."""

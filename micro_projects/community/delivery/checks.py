@@ -1,10 +1,10 @@
-"""Doctor checks for the delivery channel settings."""
+"""Doctor checks for the delivery channels."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from micro_projects.community.delivery import queries
+from micro_projects.community.delivery import health, queries
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.check_result import Finding
 
@@ -18,4 +18,14 @@ def robots() -> Iterator[Finding]:
         yield Finding("settings", f"MICRO_PROJECTS_WECOM_ROBOTS names {code}, which is no community's code")
 
 
-CHECKS = (robots,)
+def check_channels() -> Iterator[Finding]:
+    """Yield a finding for each configured channel that is failing."""
+    for channel, state in sorted(health.list_states().items()):
+        if state.failing_since:
+            since = state.failing_since.isoformat(timespec="minutes")
+            yield Finding(
+                "channels", f"{channel} has been failing since {since}: {state.error_code}; see /delivery"
+            )
+
+
+CHECKS = (robots, check_channels)

@@ -25,6 +25,6 @@ class Choose(Form):
     wecom = StringField(
         _l("企业微信账号"),
         [Optional(), at_most(64), Regexp(r"\w[\w.@-]*$", message=_l("账号里只有字母、数字、点和横线。"))],
-        description=_l("不知道的，请问单位的企业微信管理员。"),
+        description=_l("企业微信只能通知本单位的成员，普通居民收不到。"),
     )
     least = RadioField(_l("通知范围"), [Optional()], coerce=int)

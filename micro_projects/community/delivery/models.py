@@ -59,6 +59,8 @@ class Dispatch(Base):
             postgresql_where=text("next_at IS NOT NULL"),
         ),
         Index("ix_dispatch_at", "at"),
+        Index("ix_dispatch_state_person_id", "state", "person_id"),
+        Index("ix_dispatch_receipt_due_at", "receipt_due_at"),
         CheckConstraint("(person_id IS NULL) <> (place_id IS NULL)", name="to_one"),
         CheckConstraint("state IN ('waiting','sent','given_up','late')", name="state"),
         CheckConstraint("(state = 'waiting') = (next_at IS NOT NULL)", name="waits"),
@@ -86,3 +88,31 @@ class Dispatch(Base):
     """The activation code that the message carries."""
     sealed: Mapped[bytes | None]
     """That code, encrypted with the person's key; cleared when the message is finished."""
+    receipt_id: Mapped[str | None]
+    """The SMS provider's ID for the message."""
+    receipt_due_at: Mapped[datetime | None]
+    """When to ask for the delivery receipt next."""
+    delivered_at: Mapped[datetime | None]
+    """When a receipt confirmed delivery."""
+    handed_out_at: Mapped[datetime | None]
+    """When a paper slip replaced this failed message."""
+
+
+class ChannelState(Base):
+    """Whether a channel works, judged by its latest messages."""
+
+    __tablename__ = "channel_state"
+
+    channel: Mapped[str] = mapped_column(primary_key=True)
+    succeeded_at: Mapped[datetime | None]
+    failed_at: Mapped[datetime | None]
+    error: Mapped[str]
+    """The last error, without the recipient's address."""
+    failures: Mapped[int]
+    """Failed messages since the last success."""
+    failing_since: Mapped[datetime | None]
+
+    @property
+    def error_code(self) -> str:
+        """Return the last error without the provider's free text."""
+        return self.error.partition(" ")[0].rstrip(":")

@@ -54,23 +54,31 @@ def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> 
     """Render a reproducible PDF with one notice slip per household of the residents in `told`."""
     names = paper_queries.names(told)
     doors = {one.door: one for one in told}.values()
+    labels = [
+        " ".join(part for part in (one.grid, one.household or names.get(one.person_id, "")) if part)
+        for one in doors
+    ]
+    with force_chinese():
+        text = said(announcement, "zh")
+    return render_slips(place, text, announcement.url, labels, announcement.at)
+
+
+def render_slips(place: Place, text: str, url: str, labels: list[str], dated: datetime) -> bytes:
+    """Render a PDF that repeats a text and the QR code of `url` for each addressee in `labels`."""
     base = current_app.extensions["settings"].base_url
     with force_chinese():
         data = {
             **documents.frame(_("社区通知"), place.name, ""),
-            "said": said(announcement, "zh"),
-            "square": draw_qr_code(f"{base}{announcement.url}"),
+            "said": text,
+            "square": draw_qr_code(f"{base}{url}"),
             "square_alt": _("打开这件事的页面的二维码"),
             "scan": _("家里人可以扫码看"),
             "ask": _("要办理、有不明白的，请到社区服务窗口：%(address)s", address=place.address or place.name)
             + (_("，电话%(phone)s", phone=place.phone) if place.phone else ""),
-            "slips": [
-                " ".join(part for part in (one.grid, one.household or names.get(one.person_id, "")) if part)
-                for one in doors
-            ],
+            "slips": labels,
         }
     with acquire_slot():
-        return typeset("notice_slips", data, dated=announcement.at)
+        return typeset("notice_slips", data, dated=dated)
 
 
 def note(by: Actor, place: Place, announcement: Announcement, told: Sequence[OnPaper], now: datetime) -> None:

@@ -9,7 +9,8 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Select, String, and_, case, cast, func, or_, select
 
 from micro_projects.community.delivery.models import Announcement, Dispatch
-from micro_projects.community.delivery.rules import BEGAN, PAPER
+from micro_projects.community.delivery.queries import HAS_FAILED
+from micro_projects.community.delivery.rules import ANNOUNCED, BEGAN, PAPER
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation.queries import an_address, open_channels
 from micro_projects.community.people.activation.rules import ADDRESSES
@@ -35,8 +36,8 @@ class OnPaper(NamedTuple):
 
 
 def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
-    """Return the SQL conditions for a roll entry that needs an announcement on paper: no active account, no working
-    address on `channels` and no slip printed yet.
+    """Return the SQL conditions for a roll entry that needs an announcement on paper: its message failed, or it has
+    neither an account nor an address on `channels`; and no slip was printed yet.
 
     Having voted is deliberately not checked, as whoever hands out slips would learn it. For a reminder, which skips
     voters, failure of the subject's first message is therefore used instead.
@@ -49,14 +50,17 @@ def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
     whose = "-" + cast(RollEntry.person_id, String)
     first = cast(Announcement.subject_id, String) + f"-{BEGAN}"
     to_all = case((Announcement.but == "", Announcement.key), else_=first)
-    failed = select(Dispatch.id).where(Dispatch.key == to_all + whose, Dispatch.state == "given_up")
+    failed = select(Dispatch.id).where(
+        Dispatch.person_id == RollEntry.person_id,
+        HAS_FAILED,
+        Dispatch.said.contains(f'"{ANNOUNCED}":"' + to_all + '"'),
+    )
     printed = select(Dispatch.id).where(Dispatch.key == Announcement.key + whose + "-" + PAPER)
     return [
         RollEntry.place_id == Announcement.place_id,
         RollEntry.removed_at.is_(None),
         RollEntry.added_at <= Announcement.at,
-        ~account.exists(),
-        or_(~address.exists(), failed.exists()),
+        or_(~account.exists() & ~address.exists(), failed.exists()),
         ~printed.exists(),
     ]
 

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from datetime import UTC, datetime
 from typing import Any
 
-from flask import Response, render_template, request
+from flask import Response, redirect, render_template, request, url_for
 
-from micro_projects.community.delivery import paper, paper_queries, rules
+from micro_projects.community.delivery import paper, paper_queries, rules, undelivered
 from micro_projects.community.delivery.blueprint import bp
 from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.places import queries as places
@@ -19,7 +19,7 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.transactions import begin_write
+from micro_projects.web.transactions import begin_form_write, begin_write
 
 
 @bp.get("/delivery/<place>")
@@ -48,6 +48,26 @@ def print_slips(place: str) -> Any:
         return _file(where, made)
     except Refused as refused:
         return _page(where, format_refusal_lines(refused)), refused.refusal.status
+
+
+@bp.get("/delivery/<place>/personal.pdf")
+@allow("delivery.print")
+def print_personal_slips(place: str) -> Response:
+    """Return the slips for personal notifications that failed."""
+    where = _mine(place)
+    messages = undelivered.list_undelivered([where.path], now())
+    require(messages, rules.NO_SUCH_OCCASION)
+    return _file(where, undelivered.render_slips(where, messages, now()))
+
+
+@bp.post("/delivery/<place>/personal")
+@allow("delivery.print")
+def confirm_personal_slips(place: str) -> Any:
+    """Record that the slips for personal notifications were handed out."""
+    where = _mine(place)
+    with begin_form_write() as at:
+        undelivered.record_handed_out(get_actor(), where, request.form.get("shown", "").split(), at)
+    return redirect(url_for("delivery.slips", place=place), 303)
 
 
 def _announcement(where: Place) -> Announcement:
@@ -81,6 +101,7 @@ def _page(where: Place, extra: Sequence[str] = ()) -> str:
         open=paper_queries.open_below([where.path], now()),
         batches=paper_queries.batches(where.id, now()),
         said=lambda one: paper.said(one, language()),
+        personal=undelivered.list_undelivered([where.path], now()),
         most=rules.SLIPS,
         extra=extra,
     )

@@ -11,7 +11,7 @@ from flask import current_app
 from sqlalchemy import ColumnElement, Row, Select, case, exists, func, select, true
 
 from micro_projects.community.delivery.models import Announcement, DeliveryChoice, Dispatch
-from micro_projects.community.delivery.rules import replaces
+from micro_projects.community.delivery.rules import ASKED, STUCK_AFTER, TEST, replaces
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
@@ -29,9 +29,16 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
 
 CODE = "code"
 """Field kind under which a queued code is encrypted."""
+IS_NOTIFICATION = Dispatch.activation_id.is_(None) & ~Dispatch.key.startswith(ASKED)
+"""Neither a code nor a test message."""
+HAS_FAILED = Dispatch.state.in_(("given_up", "waiting", "late")) & (
+    (Dispatch.state == "given_up") | (Dispatch.tries >= STUCK_AFTER)
+)
+"""Undeliverable, or stuck for long enough to use paper."""
 
 
 def channels() -> frozenset[str]:
@@ -54,13 +61,14 @@ def choice(person_id: int) -> Chosen:
 
 def choices(person_ids: Sequence[int]) -> dict[int, Chosen]:
     """Return notification preferences by person id, falling back to SMS if the chosen channel's address was
-    deleted.
+    deleted. Without SMS, the default is WeChat.
     """
+    default = "wechat" if "wechat" in channels() and "sms" not in channels() else "sms"
     own = {
-        row.person_id: Chosen("sms" if row.channel and not is_kept else row.channel, row.least)
+        row.person_id: Chosen(default if row.channel and not is_kept else row.channel, row.least)
         for row, is_kept in db.session.execute(*_select_choices(person_ids))
     }
-    return dict.fromkeys(person_ids, Chosen("sms", DEADLINE)) | own
+    return dict.fromkeys(person_ids, Chosen(default, DEADLINE)) | own
 
 
 @built_once
@@ -231,7 +239,19 @@ class Counted(NamedTuple):
     number: int
 
 
-def _within(paths: Sequence[str] | None) -> ColumnElement[bool]:
+def get_administered_paths(actor: Actor) -> Sequence[str] | None:
+    """Return the areas whose messages the actor sees; None for the district, which also sees people on no roll."""
+    paths = actor.paths("admin", "district")
+    return None if any(path.count("/") == 1 for path in paths) else paths
+
+
+def list_tests(person_id: int, since: datetime) -> dict[str, Dispatch]:
+    """Return the latest test message that the person sent on each channel."""
+    query = select(Dispatch).where(Dispatch.at >= since, Dispatch.key.startswith(f"{TEST}{person_id}-"))
+    return {one.channel: one for one in db.session.scalars(query.order_by(Dispatch.id))}
+
+
+def match_areas(paths: Sequence[str] | None) -> ColumnElement[bool]:
     """Return the condition that a message goes to a group, resident or role holder in these areas (None: anywhere)."""
     if paths is None:
         return true()
@@ -243,9 +263,10 @@ def _within(paths: Sequence[str] | None) -> ColumnElement[bool]:
 
 def counts(since: datetime, paths: Sequence[str] | None = None) -> list[Counted]:
     """Return message counts by channel and state since a time, optionally limited to the areas under `paths`."""
-    query = select(Dispatch.channel, Dispatch.state, func.count()).where(Dispatch.at >= since, _within(paths))
-    rows = db.session.execute(query.group_by(Dispatch.channel, Dispatch.state).order_by(Dispatch.channel))
-    return [Counted(*row) for row in rows]
+    groups = Dispatch.channel, Dispatch.state, Dispatch.delivered_at.is_not(None)
+    query = select(*groups, func.count()).where(Dispatch.at >= since, match_areas(paths))
+    rows = db.session.execute(query.group_by(*groups).order_by(Dispatch.channel))
+    return [Counted(channel, "delivered" if delivered else state, n) for channel, state, delivered, n in rows]
 
 
 def given_up(
@@ -255,7 +276,7 @@ def given_up(
     query = (
         select(Dispatch, Person.public_name)
         .outerjoin(Person, Person.id == Dispatch.person_id)
-        .where(Dispatch.state == "given_up", Dispatch.at >= since, _within(paths))
+        .where(Dispatch.state == "given_up", Dispatch.at >= since, match_areas(paths))
         .order_by(Dispatch.at.desc(), Dispatch.id.desc())
         .limit(limit)
     )

@@ -10,6 +10,7 @@ from micro_projects.kernel.refusal import N_, Refusal
 
 CHANNELS = {
     "sms": N_("短信"),
+    "wechat": N_("微信公众号"),
     "mail": N_("电子邮件"),
     "wecom": N_("企业微信"),
 }
@@ -20,13 +21,22 @@ PAPER, SLIP = "paper", N_("通知条")
 STATES = {
     "waiting": N_("待发送"),
     "sent": N_("已发送"),
+    "delivered": N_("已确认送达"),
     "given_up": N_("未送达"),
     "late": N_("已过期，未发送"),
 }
 PAUSES = tuple(timedelta(minutes=m) for m in (1, 5, 30, 120, 480, 1440))
 """Delays after each temporary failure; after the last, the message is abandoned."""
+STUCK_AFTER = 4
+"""Failed attempts (36 minutes) after which paper is offered, although the message is still being retried."""
+RECEIPT_CHECKS = tuple(timedelta(minutes=m) for m in (1, 10, 60, 360, 1440, 4320))
+"""When to ask for a delivery receipt, counted from sending."""
 ASKED, WAITED = "asked-", timedelta(hours=1)
 """Key prefix of messages that the recipient is waiting for, and how long they bypass quiet hours."""
+TEST, SIGN_IN = f"{ASKED}test-", f"{ASKED}sign-in-"
+"""Key prefixes of test messages and of sign-in codes."""
+TEST_TEXT = N_("这是民生微实事的测试消息，不用回复。")
+SIGN_IN_TEXT = N_("您的民生微实事验证码是%(code)s，10分钟内有效，请勿告诉他人。")
 AHEAD = timedelta(days=7)
 """How far such a message is backdated in the queue, to get ahead of bulk announcements."""
 BEGAN = "began"
@@ -60,6 +70,15 @@ NO_SUCH_OCCASION = Refusal(
 )
 NO_ADDRESS = Refusal(
     "no_address", N_("这个方式还缺您的地址或者号码。"), N_("请填写以后再保存，或者换一种方式。"), 422
+)
+NO_TEST_ADDRESS = Refusal(
+    "no_test_address",
+    N_("测试消息发给您本人，可是您还没有登记这种联系方式。"),
+    N_("手机号和微信在“我的账号”里登记，邮箱和企业微信在“通知设置”里登记。"),
+    422,
+)
+NOTHING_TO_RESEND = Refusal(
+    "nothing_to_resend", N_("没有可以重发的通知。"), N_("验证码和激活码不能重发，需要重新获取。")
 )
 NO_CHANNEL = Refusal("no_such_channel", N_("现在不能用这种方式通知您。"), N_("请从列出的方式里选一种。"), 422)
 
@@ -139,3 +158,13 @@ def first_try(key: str, now: datetime, zone: tzinfo) -> datetime:
 def next_try(tries: int, now: datetime) -> datetime | None:
     """Return the time to retry after `tries` failed attempts, or None to give up."""
     return now + PAUSES[tries - 1] if tries <= len(PAUSES) else None
+
+
+def schedule_held_retry(tries: int, now: datetime) -> datetime:
+    """Return when to retry a message that waits for the operator: soon at first, then every half hour."""
+    return now + min(PAUSES[max(tries, 1) - 1], timedelta(minutes=30))
+
+
+def schedule_receipt_check(sent_at: datetime, now: datetime) -> datetime | None:
+    """Return when to ask for a delivery receipt next, or None to stop."""
+    return next((sent_at + delay for delay in RECEIPT_CHECKS if sent_at + delay > now), None)

@@ -8,6 +8,7 @@ import re
 import threading
 from collections.abc import Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import AbstractContextManager, ExitStack
 from datetime import datetime
 from hashlib import sha256
 from itertools import chain
@@ -17,7 +18,7 @@ from flask import Flask
 from flask_babel import force_locale
 from flask_babel import gettext as _
 
-from micro_projects.community.delivery import adapters, queries, rules
+from micro_projects.community.delivery import adapters, health, queries, receipts, rules, template_rules
 from micro_projects.community.delivery.adapters import Message, NotTaken, Send
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.letters.queries import as_read
@@ -27,6 +28,7 @@ from micro_projects.community.people.activation.rules import GROUP
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
 from micro_projects.kernel.refusal import N_
+from micro_projects.settings import Settings
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
@@ -45,6 +47,8 @@ _CODE = N_("开通账号的码")
 _MORE = N_("还有 %(number)d 条，请打开 %(url)s")
 _log = logging.getLogger(__name__)
 Line = dict[str, Any]
+_Result = NotTaken | str | None
+"""A failure, or on success the ID of the delivery receipt, if there is one."""
 
 
 def run(app: Flask, stop: threading.Event) -> None:
@@ -53,6 +57,7 @@ def run(app: Flask, stop: threading.Event) -> None:
     while not stop.is_set():
         try:
             if send_due(app, channels) < AT_ONCE:
+                receipts.check_receipts(app, channels)
                 stop.wait(EVERY)
         except Exception:
             _log.exception("messages are not sent")
@@ -70,13 +75,9 @@ def send_due(app: Flask, channels: Mapping[str, Send]) -> int:
             due = queries.due(at, AT_ONCE)
             taken = _take(due, at, app.extensions["settings"].base_url)
         if taken:
-            with ThreadPoolExecutor(SIDE_BY_SIDE) as people:
-                answers = list(people.map(lambda one: _ask(channels, one), taken))
+            results = _send_batch(channels, taken, app.extensions["settings"])
             with begin_write() as at:
-                tried = queries.by_ids([one.id for one in taken])
-                for one, no in zip(taken, answers, strict=True):
-                    _note(tried[one.id], no, at)
-                _note_codes(tried.values(), at)
+                _record_batch(taken, results, at)
         db.session.remove()
     return len(due)
 
@@ -86,6 +87,7 @@ class _Taken(NamedTuple):
     channel: str
     address: str
     message: Message
+    has_code: bool
 
 
 def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
@@ -107,7 +109,7 @@ def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
         one.tries += 1
         one.next_at = rules.next_try(one.tries, at) or at
         message = composed(one, lines[one.id], base_url, code)
-        taken.append(_Taken(one.id, one.channel, to or addresses.get(one.id, ""), message))
+        taken.append(_Taken(one.id, one.channel, to or addresses.get(one.id, ""), message, bool(code)))
     _note_codes(due, at)
     return taken
 
@@ -134,32 +136,59 @@ def _still_to_say(due: Sequence[Dispatch], at: datetime) -> dict[int, list[Line]
     }
 
 
-def _ask(channels: Mapping[str, Send], one: _Taken) -> NotTaken | None:
-    """Send one message; return the failure, or None on success."""
+def _send_batch(channels: Mapping[str, Send], taken: Sequence[_Taken], settings: Settings) -> list[_Result]:
+    """Send messages concurrently. An adapter that is a context manager keeps its connection for the batch."""
+    secrets = settings.sms_token, settings.wecom_secret, settings.wechat_secret
+    with ExitStack() as stack:
+        for adapter in channels.values():
+            if isinstance(adapter, AbstractContextManager):
+                stack.enter_context(adapter)
+        pool = stack.enter_context(ThreadPoolExecutor(SIDE_BY_SIDE))
+        results = list(pool.map(lambda one: _send_one(channels, one, secrets), taken))
+    return results
+
+
+def _send_one(channels: Mapping[str, Send], one: _Taken, secrets: Sequence[str]) -> _Result:
+    """Send one message. A failure is stored and displayed, so the address, code and `secrets` are removed from it."""
     if one.channel not in channels or not one.address:
         return NotTaken("no such channel or address", for_good=True)
     try:
-        channels[one.channel](one.address, one.message)
-    except NotTaken as no:
-        # the error is stored and displayed
-        without = re.sub(re.escape(one.address), "…", str(no), flags=re.IGNORECASE)
-        return NotTaken(without, for_good=no.for_good)
+        return channels[one.channel](one.address, one.message)
+    except NotTaken as error:
+        text = str(error).partition(" ")[0] if one.has_code else str(error)
+        hidden = [re.escape(one.address), *(rf"(?<!\w){re.escape(word)}(?!\w)" for word in secrets if word)]
+        return error.reword(re.sub("|".join(hidden), "…", text, flags=re.IGNORECASE | re.ASCII))
     except Exception as broken:  # otherwise the results of the entire batch would be lost
-        _log.exception("message %s is not sent", one.message.key)
+        _log.exception("message %s is not sent", one.id)
         return NotTaken(type(broken).__name__)
-    return None
 
 
-def _note(one: Dispatch, no: NotTaken | None, at: datetime) -> None:
-    """Record a send's result (`no` is the failure, if any): sent, retry later or abandoned."""
-    one.error = str(no) if no else ""
-    if one.sealed is not None:
-        one.error = one.error.partition(" ")[0]  # some providers echo the message, including the code
-    if no is None:
-        one.sent_at = at
+def _record_batch(taken: Sequence[_Taken], results: Sequence[_Result], at: datetime) -> None:
+    """Record the results on the messages, their activation codes and their channels."""
+    messages = queries.by_ids([one.id for one in taken])
+    by_channel: dict[str, list[NotTaken | None]] = {}
+    for one, result in zip(taken, results, strict=True):
+        _record_result(messages[one.id], result, at)
+        if one.address:
+            by_channel.setdefault(one.channel, []).append(result if isinstance(result, NotTaken) else None)
+    _note_codes(messages.values(), at)
+    for channel, errors in by_channel.items():
+        health.record_results(channel, errors, at)
+
+
+def _record_result(one: Dispatch, result: _Result, at: datetime) -> None:
+    """Mark a message as sent, to be retried or abandoned."""
+    if not isinstance(result, NotTaken):
+        one.sent_at, one.error = at, ""
+        if result:
+            one.receipt_id, one.receipt_due_at = result, rules.schedule_receipt_check(at, at)
         _end(one, "sent")
         return
-    later = None if no.for_good else rules.next_try(one.tries, at)
+    one.error = str(result)
+    later = None if result.for_good else rules.next_try(one.tries, at)
+    if result.hold:
+        one.tries = min(one.tries, rules.STUCK_AFTER)  # waiting for the operator does not use up the retries
+        later = rules.schedule_held_retry(one.tries, at)
     if later is None:
         _end(one, "given_up")
     else:
@@ -190,7 +219,17 @@ def composed(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = ""
         lines[0]["facts"]["code"], lines[0]["url"] = grouped, f"{lines[0]['url']}#{grouped}"
     texts = [(format_message(str(line["msgid"]), line["facts"], "zh"), str(line["url"])) for line in lines]
     what = _(_CODE) if code else " ".join(texts[0][0].split())[:60]
-    return Message(_known_by(one), _(_SUBJECT) % {"what": what}, _fitted(one.channel, texts, base_url))
+    template, variables = template_rules.choose_template(lines, code, one.at, ZONE)
+    return Message(
+        _known_by(one),
+        _(_SUBJECT) % {"what": what},
+        _fitted(one.channel, texts, base_url),
+        template,
+        variables,
+        summary=what,
+        url=base_url + (texts[0][1] if len(texts) == 1 and texts[0][1] else "/letters"),
+        time=f"{one.at.astimezone(ZONE):%Y-%m-%d %H:%M}",
+    )
 
 
 def _fitted(channel: str, texts: Sequence[tuple[str, str]], base_url: str) -> str:

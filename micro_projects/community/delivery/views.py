@@ -5,17 +5,19 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Any
 
-from flask import render_template, url_for
+from flask import current_app, render_template, request, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.delivery import actions, queries, rules
+from micro_projects.community.delivery import actions, admin_actions, health, queries, rules, template_rules
 from micro_projects.community.delivery.blueprint import bp
 from micro_projects.community.delivery.forms import Choose
 from micro_projects.community.letters.rules import WEIGHTS
+from micro_projects.community.places import queries as places
 from micro_projects.kernel.refusal import Refused
-from micro_projects.web.access import allow
+from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, now
+from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 
@@ -35,8 +37,9 @@ def choose() -> Any:
         mail=queries.address(get_actor().id, "mail") if "mail" in open_ else "",
         wecom=queries.address(get_actor().id, "wecom") if "wecom" in open_ else "",
     )
+    reachable = {"sms": phone, "wechat": "wechat" in open_ and queries.address(get_actor().id, "wechat")}
     form.channel.choices = [
-        *(SelectChoice(channel, _said(channel, phone)) for channel in open_ if channel != "sms" or phone),
+        *(SelectChoice(channel, _said(channel, phone)) for channel in open_ if reachable.get(channel, True)),
         SelectChoice("", _("不发送，只在站内查看消息")),
     ]
     form.least.choices = [SelectChoice(weight, _(words)) for weight, words in WEIGHTS.items()]
@@ -75,10 +78,43 @@ def _said(channel: str, phone: str) -> str:
 @bp.get("/delivery")
 @allow("delivery.look")
 def log() -> Any:
-    """Show the last 30 days' message counts and failures for the administrator's areas."""
-    since, held = now() - LOOK_BACK, get_actor().paths("admin", "district")
-    # the district also sees people on no roll
-    paths = None if any(path.count("/") == 1 for path in held) else held
+    """Show each channel's state, and the last 30 days' counts and failures in the administrator's areas."""
+    return _render_log(None)
+
+
+@bp.post("/delivery/test")
+@allow("delivery.send_test")
+def send_test() -> Any:
+    """Queue a test message. It takes the same path as any other, so it tests the sender too."""
+    channel, code = request.form.get("channel", ""), request.form.get("group")
+    group = places.community(code) if code else None
+    return handle_form(
+        None,
+        lambda at: admin_actions.send_test(get_actor(), channel, at, group),
+        _render_log,
+        url_for("delivery.log", _anchor=channel),
+    )
+
+
+@bp.post("/delivery/resend")
+@allow("delivery.resend")
+def resend() -> Any:
+    """Queue one failed message again, or all those of a channel."""
+    channel = request.form.get("channel", "")
+    only = (parse_integer(request.form["message"]) or 0) if "message" in request.form else None
+    return handle_form(
+        None,
+        lambda at: admin_actions.resend(get_actor(), channel, at - LOOK_BACK, at, only),
+        _render_log,
+        lambda count: url_for("delivery.log", resent=count),
+    )
+
+
+def _render_log(refused: Refused | None) -> str:
+    """Render the delivery report, with the error if an action was refused."""
+    actor, settings = get_actor(), current_app.extensions["settings"]
+    since, paths = now() - LOOK_BACK, queries.get_administered_paths(actor)
+    groups = [one for one in places.communities() if one.code in settings.robots] if settings.robots else []
     given_up = queries.given_up(since, MOST + 1, paths)
     return render_template(
         "community/delivery/log.html",
@@ -88,4 +124,19 @@ def log() -> Any:
         channels=rules.CHANNELS | {rules.ROBOT: rules.GROUP, rules.PAPER: rules.SLIP},
         states=rules.STATES,
         open=queries.channels(),
+        health=health.list_states(),
+        sees_all=paths is None,
+        tests=queries.list_tests(actor.id, now() - timedelta(days=1)),
+        groups=[one for one in groups if may(actor, "delivery.send_test", one.id, one.path)],
+        sms_templates=[
+            (
+                name,
+                template_rules.format_template(name, settings.sms_provider),
+                settings.sms_template_ids.get(name),
+            )
+            for name in template_rules.TEMPLATES
+            if settings.sms_provider
+        ],
+        awaited=rules.ASKED,
+        extra=format_refusal_lines(refused),
     )

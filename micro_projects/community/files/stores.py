@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from micro_projects.settings import Settings
 
 TOKEN = re.compile(r"[A-Za-z0-9_-]{24}")
+_COS_DOMAINS = (".myqcloud.com", ".tencentcos.cn")
 
 
 def checked(token: str) -> str:
@@ -256,7 +257,7 @@ class Bucket:
 
         told = self._settings
         server = urlsplit(told.storage_endpoint)
-        return Minio(
+        client = Minio(
             server.netloc,
             access_key=told.storage_key,
             secret_key=told.storage_secret,
@@ -268,6 +269,12 @@ class Bucket:
                 retries=urllib3.Retry(3, backoff_factor=0.2, status_forcelist=(500, 502, 503, 504)),
             ),
         )
+        # The client recognises AWS and Aliyun itself. Tencent COS refuses path style for buckets made since 2024.
+        if told.storage_addressing == "path":
+            client.disable_virtual_style_endpoint()  # type: ignore[no-untyped-call]
+        elif told.storage_addressing == "virtual" or (server.hostname or "").endswith(_COS_DOMAINS):
+            client.enable_virtual_style_endpoint()  # type: ignore[no-untyped-call]
+        return client
 
     @contextmanager
     def _asking(self) -> Iterator[None]:

@@ -17,6 +17,7 @@ import pytest
 from aiosmtpd.controller import Controller
 
 from config import Settings
+from support.providers import serve_providers
 
 
 @dataclass
@@ -104,3 +105,9 @@ def settings(settings: Settings, provider: Provider) -> Settings:
         wecom_robots="FT-LH=robot-key",
         wecom_url=provider.address,
     )
+
+
+@pytest.fixture
+def cloud():
+    with serve_providers() as server:
+        yield server

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from typing import Any, TypeVar
 
@@ -20,6 +21,7 @@ NOT_DONE = Refusal(
     N_("请再试一次；还不行，就用账号和密码登录。"),
     502,
 )
+_AUTH_METHODS = ("client_secret_basic", "client_secret_post")
 T = TypeVar("T")
 
 
@@ -51,17 +53,23 @@ def national_id() -> str:
 def _claims(client: Any, settings: Any) -> dict[str, Any]:
     """Exchange the authorization code and return the verified claims, adding userinfo if needed."""
     metadata = client.load_server_metadata()
-    require(metadata["issuer"].rstrip("/") == settings.oidc_issuer, NOT_DONE)
+    _expect(
+        metadata["issuer"].rstrip("/") == settings.oidc_issuer, "the provider's issuer is not OIDC_ISSUER"
+    )
+    offered = metadata.get("token_endpoint_auth_methods_supported") or _AUTH_METHODS
+    method = next((one for one in _AUTH_METHODS if one in offered), None)
+    _expect(method, "the provider offers neither client_secret_basic nor client_secret_post")
+    client.client_kwargs["token_endpoint_auth_method"] = method
     expected = {
         "iss": {"essential": True, "value": metadata["issuer"]},
         "aud": {"essential": True, "value": settings.oidc_client_id},
     }
     token = client.authorize_access_token(claims_options=expected)
     claims = dict(token.get("userinfo") or {})
-    require(claims.get("sub"), NOT_DONE)
+    _expect(claims.get("sub"), "the provider sent no ID token")
     if settings.oidc_claim not in claims and "userinfo_endpoint" in metadata:
         more = client.userinfo(token=token)
-        require(more.get("sub") == claims["sub"], NOT_DONE)
+        _expect(more.get("sub") == claims["sub"], "userinfo and the ID token name different subjects")
         claims |= more
     return claims
 
@@ -98,5 +106,27 @@ def _asked(ask: Callable[[], T]) -> T:
     try:
         return ask()
     except (AuthlibBaseError, JoseError, RequestException, KeyError, ValueError) as wrong:
-        current_app.logger.warning("city identity: %s", type(wrong).__name__)
+        current_app.logger.warning("city identity: %s", _describe_error(wrong))
         raise Refused(NOT_DONE) from wrong
+
+
+def _expect(condition: object, cause: str) -> None:
+    """Log the cause and raise `Refused` (502) unless the provider's response meets the condition."""
+    if not condition:
+        current_app.logger.warning("city identity: %s", cause)
+        raise Refused(NOT_DONE)
+
+
+def _describe_error(error: Exception) -> str:
+    """Return an error's type with its OAuth code, claim, missing field or HTTP status.
+
+    Free text is left out: it can quote tokens and personal data, or come from the callback's query string.
+    """
+    details = (
+        getattr(error, "error", None),
+        getattr(error, "claim", None),
+        error.args[0] if isinstance(error, KeyError) else None,
+        getattr(getattr(error, "response", None), "status_code", None),
+    )
+    codes = [str(one) for one in details if one and re.fullmatch(r"[a-z_]{1,40}|\d{3}", str(one))]
+    return " ".join([type(error).__name__, *codes])

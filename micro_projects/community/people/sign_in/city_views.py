@@ -7,7 +7,6 @@ from typing import Any
 
 from flask import current_app, request, session, url_for
 
-from micro_projects.community.people import queries
 from micro_projects.community.people.actions import hash_password
 from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.sign_in import city_actions, city_identity, two_step_views
@@ -36,6 +35,4 @@ def back_from_city() -> Any:
     no_password = hash_password(secrets.token_urlsafe(32))
     with begin_write() as at:
         account = city_actions.account_of(VOUCHED, national_id, no_password, at)
-    if queries.has_two_step(account.person_id):
-        return two_step_views.ask_code(account, next_page)
-    return two_step_views.enter(account, next_page)
+    return two_step_views.continue_sign_in(account, next_page)

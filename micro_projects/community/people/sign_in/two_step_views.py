@@ -31,6 +31,8 @@ from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_attempt, begin_write
 
 HALF = "half_signed_in"
+SIGNED_IN_AT = "signed_in_at"
+"""Session key for the Unix time of signing in, which only linking WeChat needs."""
 
 
 def tried(login: str, account: Account | None, password: str) -> bool:
@@ -65,6 +67,11 @@ def not_own_password(account: Account, password: str) -> list[str]:
         return format_refusal_lines(refused)
 
 
+def continue_sign_in(account: Account, next_page: str) -> Any:
+    """After the first factor, ask for the second if the account has one, else sign in."""
+    return (ask_code if queries.has_two_step(account.person_id) else enter)(account, next_page)
+
+
 def enter(account: Account, next_page: str, two_steps: int | None = None) -> Any:
     """Sign the user in and redirect to `next_page` or their start page, or to two-step setup if their role requires
     it.
@@ -88,6 +95,8 @@ def let_in(account: Account, two_steps: int | None = None) -> SignedIn:
     session.clear()
     signed_in = SignedIn(actor, account.epoch, two_steps)
     login_user(signed_in)
+    if current_app.extensions["settings"].wechat_app:
+        session[SIGNED_IN_AT] = int(at.timestamp())
     return signed_in
 
 

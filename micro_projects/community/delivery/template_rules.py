@@ -1,0 +1,90 @@
+"""The SMS templates that an operator submits for approval, and which one carries a notification.
+
+They meet both providers' rules: no links, no user text, and no variable longer than six characters.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from datetime import datetime, timedelta, tzinfo
+from typing import Any
+
+from micro_projects.community.delivery.rules import ANNOUNCED
+
+TEMPLATES = {
+    "code": "您的民生微实事验证码是${code}，10分钟内有效，请勿告诉他人。",  # zh only
+    "activation": "您的民生微实事账号可以设置密码了，请在${date}前打开登录页，选择短信登录。",  # zh only
+    "news": "您在民生微实事有新消息，请登录查看，或到社区服务窗口查询。",  # zh only
+    "proposing": "您所在社区正在征集民生微实事，${date}的${time}截止，可登录或到窗口提出。",  # zh only
+    "voting": "您所在社区的民生微实事投票已开始，${date}的${time}截止，请登录或到窗口了解。",  # zh only
+    "closing": "您所在社区的民生微实事投票将于${date}的${time}截止，还没有投的请抓紧。",  # zh only
+    "result": "您所在社区的民生微实事入选项目已公布，如有异议，请在公示期内提出。",  # zh only
+    "changed": "民生微实事的投票或会议安排有变，请尽快登录查看，或询问社区服务窗口。",  # zh only
+    "meeting": "民生微实事会议定于${date}的${time}举行，地点和议题请登录查看或询问社区。",  # zh only
+    "deadline": "与您有关的民生微实事事项将于${date}的${time}截止，请登录或到窗口查询。",  # zh only
+    "alert": "有人以您或您家的名义办理了民生微实事业务，如不知情，请马上联系居务监督委员会。",  # zh only
+}
+REQUIRED = ("code", "activation", "news")
+"""``news`` stands in for any other template that is not approved yet."""
+_OCCASIONS = {
+    "proposing": "proposing",
+    "began": "voting",
+    "ends": "closing",
+    "until": "closing",
+    "result": "result",
+    "void": "changed",
+    "not-repeated": "changed",
+    "restored": "changed",
+}
+"""Templates by the start of an announcement's occasion."""
+_VARIABLE = re.compile(r"\$\{(\w+)\}")
+
+
+def format_template(name: str, provider: str) -> str:
+    """Return a template as the provider's console expects it: Tencent Cloud numbers the variables."""
+    text = TEMPLATES[name]
+    names = _VARIABLE.findall(text)
+    return (
+        _VARIABLE.sub(lambda one: f"{{{names.index(one[1]) + 1}}}", text) if provider == "tencent" else text
+    )
+
+
+def choose_template(
+    lines: Sequence[Mapping[str, Any]], code: str, queued_at: datetime, zone: tzinfo
+) -> tuple[str, dict[str, str]]:
+    """Return the template for a message and its variables, in order. The first line decides, unless one is an alert."""
+    facts, url = lines[0]["facts"], lines[0]["url"]
+    if code and not url:
+        return "code", {"code": code}
+    if any(line["facts"].get("alert") for line in lines):
+        return "alert", {}
+    # A link comes with a twelve-character code. No template can carry either, so the person asks for six digits.
+    name = "activation" if code else _classify(facts, url)
+    variables = _VARIABLE.findall(TEMPLATES[name])
+    values = _format_next_time(facts, "moment" if name == "meeting" else "instant", queued_at, zone)
+    return ("news", {}) if variables and not values else (name, {one: values[one] for one in variables})
+
+
+def _classify(facts: Mapping[str, Any], url: str) -> str:
+    """Return the template that fits a notification, provided that it names the time which the template needs."""
+    if ANNOUNCED in facts:
+        occasion = facts[ANNOUNCED].partition("-")[2]
+        return next((name for start, name in _OCCASIONS.items() if occasion.startswith(start)), "news")
+    if facts.get("instead"):
+        return "changed"
+    has_start = any(isinstance(one, dict) and "moment" in one for one in facts.values())
+    return "meeting" if has_start and url.startswith(("/sessions/", "/forums/")) else "deadline"
+
+
+def _format_next_time(facts: Mapping[str, Any], kind: str, after: datetime, zone: tzinfo) -> dict[str, str]:
+    """Return the date and time of the next deadline (``instant``) or start (``moment``) in the facts, if any."""
+    times = [
+        datetime.fromisoformat(one[kind]) for one in facts.values() if isinstance(one, dict) and kind in one
+    ]
+    at = min((one.astimezone(zone) for one in times if one > after), default=None)
+    if at is None:
+        return {}
+    if kind == "instant" and (at.hour, at.minute) == (0, 0):
+        at -= timedelta(minutes=1)  # naming the next day would suggest one more day
+    return {"date": f"{at.month}月{at.day}日", "time": f"{at:%H:%M}"}  # zh only

@@ -1,0 +1,132 @@
+"""Send and check six-digit SMS codes. A known and an unknown number get the same answers until a code is right."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Sequence
+from datetime import datetime
+from hmac import compare_digest
+
+from flask import current_app
+from sqlalchemy import delete, select
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.people import actions, queries
+from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.community.people.activation import queries as activations
+from micro_projects.community.people.activation.models import Activation
+from micro_projects.community.people.models import Account
+from micro_projects.community.people.requests.queries import find_recent_phone_change, has_id_number
+from micro_projects.community.people.rules import FORGOTTEN, WINDOW, compute_wait_minutes
+from micro_projects.community.people.sign_in import sms_rules as rules
+from micro_projects.community.people.sign_in.phone_queries import list_people_by_phone
+from micro_projects.community.people.sign_in.sms_models import SmsCode
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import Refusal, require
+from micro_projects.tables.kinds import compact
+from micro_projects.web.access import permit
+
+
+def send_code(by: Actor, phone: str, address: str, now: datetime, person_id: int | None = None) -> None:
+    """Send a code to `phone` if it gives access to an account. Raises `Refused` (429) over a limit.
+
+    `address` is the client's IP address; `person_id` is given if registration has already identified the person.
+    """
+    permit(by, "people.sign_in", 0, "")
+    people = [person_id] if person_id else list_people_by_phone(phone)
+    recipient = next((one for one in people if _find_access(one, now) is not None), None)
+    earlier = _list_codes(phone)
+    just_sent = earlier and now - earlier[0].at < rules.PAUSE and earlier[0].attempts < rules.MAX_ATTEMPTS
+    if just_sent and (earlier[0].mac or not recipient):  # a double click
+        return
+    # A newcomer who tried to sign in a moment before registering was sent nothing, and need not wait.
+    _count_request([one.at for one in earlier[1 if just_sent else 0 :]], address, now)
+    code = f"{secrets.randbelow(1_000_000):06d}"
+    old = select(SmsCode.id).where(SmsCode.at < now - rules.DAY).limit(FORGOTTEN)
+    db.session.execute(delete(SmsCode).where(SmsCode.id.in_(old)))
+    db.session.add(
+        SmsCode(phone_index=_hash(phone), mac=_hash(phone, code) if recipient else None, at=now, attempts=0)
+    )
+    if recipient:
+        people_hooks.send_sign_in_code(recipient, phone, code, now + rules.LIFE, now)
+
+
+def redeem_code(
+    by: Actor, phone: str, code: str, identity: str, now: datetime, person_id: int | None = None
+) -> Account | Activation | Refusal:
+    """Use up a code and return the account to sign in to, or the activation that lets its owner set a password.
+
+    An error is returned, not raised, so that the failed attempt is committed. `identity` is needed only if several
+    people share the number.
+    """
+    permit(by, "people.sign_in", 0, "")
+    newest = next(iter(_list_codes(phone)), None)
+    if newest is None or now >= newest.at + rules.LIFE or newest.attempts >= rules.MAX_ATTEMPTS:
+        return rules.EXPIRED
+    if not compare_digest(newest.mac or b"", _hash(phone, code)):
+        newest.attempts += 1
+        return rules.WRONG if newest.attempts < rules.MAX_ATTEMPTS else rules.EXPIRED
+    people = list_people_by_phone(phone, person_id)
+    if len(people) > 1:
+        if not identity:
+            return rules.SHARED
+        people = [one for one in people if _is_identified(one, identity)]
+    access = _find_access(people[0], now) if len(people) == 1 else None
+    if access is None:
+        newest.attempts += 1
+        return rules.NOT_ELIGIBLE
+    newest.mac, newest.attempts = None, rules.MAX_ATTEMPTS
+    journal.write_audit_entry(by, "people.redeem_sms_code", None, now, on_behalf_of=access.person_id)
+    return access
+
+
+def _find_access(person_id: int, now: datetime) -> Account | Activation | None:
+    """Return what holding the person's phone gives access to.
+
+    As in account recovery, a phone alone never opens a role holder's account, nor does a newly changed number.
+    """
+    account = db.session.get(Account, person_id)
+    if account is not None and account.closed_at:
+        return None
+    # Templates cannot carry an activation code, so proof of the phone that it was meant for stands in for it.
+    sent = activations.last_code(person_id) if current_app.extensions["settings"].sms_provider else None
+    if sent and sent.channel == "sms" and not (sent.used_at or sent.ended_at) and now < sent.expires_at:
+        return sent
+    if account is None or not account.password_hash or find_recent_phone_change(person_id, now):
+        return None
+    ties = activations.ties([person_id], now)[person_id]
+    return account if (ties.roll and not ties.roles) or queries.has_two_step(person_id) else None
+
+
+def _is_identified(person_id: int, identity: str) -> bool:
+    """Return whether `identity` is the person's ID number or, if they have none on record, their name."""
+    if has_id_number(person_id):
+        return queries.person_with("national_id", compact(identity)) == person_id
+    return compact(queries.secret(person_id, "name") or "") == compact(identity)
+
+
+def _count_request(sent: Sequence[datetime], address: str, now: datetime) -> None:
+    """Record a request. Raises `Refused` (429) over the limits of the number, the IP address or the site."""
+    limits = {f"sms|{address}": rules.PER_ADDRESS, "sms": rules.IN_TOTAL}
+    keys = {queries.vault().index("attempt", key): most for key, most in limits.items()}
+    minutes = max(
+        rules.compute_send_wait(sent, now),
+        *(
+            compute_wait_minutes(queries.attempts([key], now - WINDOW), now, most)
+            for key, most in keys.items()
+        ),
+    )
+    require(minutes == 0, rules.TOO_MANY, minutes=minutes)
+    actions.record_attempts(keys, now)
+
+
+def _list_codes(phone: str) -> Sequence[SmsCode]:
+    """Return a number's recent codes, newest first."""
+    query = select(SmsCode).where(SmsCode.phone_index == _hash(phone)).order_by(SmsCode.id.desc())
+    return db.session.scalars(query).all()
+
+
+def _hash(phone: str, code: str = "") -> bytes:
+    """Return the keyed hash of a number, in any spelling, and of its code."""
+    return queries.vault().index("sms-code", f"{''.join(filter(str.isdigit, phone))}|{code}")

@@ -1,0 +1,28 @@
+"""Forms for signing in by SMS."""
+
+from __future__ import annotations
+
+from flask_babel import lazy_gettext as _l
+from wtforms import StringField
+
+from micro_projects.community.people.requests.forms import PhoneCode, WhoIAm
+from micro_projects.web.forms import Form, at_most, to_half_width
+
+
+class RequestCodeForm(Form):
+    """The phone number to send a code to."""
+
+    phone = WhoIAm.phone
+
+
+class EnterCodeForm(Form):
+    """The code and, for a shared phone, who is signing in."""
+
+    code = PhoneCode.code
+    identity = StringField(
+        _l("身份证号码"),
+        [at_most(40)],
+        filters=[to_half_width],
+        description=_l("没有登记过证件号码的，请填姓名。"),
+        render_kw={"autocomplete": "off"},
+    )

@@ -1,0 +1,57 @@
+"""Link one WeChat user to one account. The OpenID is encrypted like any other contact detail."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from sqlalchemy import select
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.people import actions, queries
+from micro_projects.community.people import hookspecs as people_hooks
+from micro_projects.community.people.activation import ending
+from micro_projects.community.people.models import Account, PersonSecret
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_, Refusal, require
+from micro_projects.web.access import permit
+from micro_projects.web.i18n.messages import build_message
+
+LINKED = N_("您的账号刚刚绑定了微信。不是您本人绑定的，请马上更改密码，绑定会同时解除。")
+TAKEN = Refusal(
+    "wechat_taken",
+    N_("一个微信只能绑定一个账号，这个微信或这个账号已经绑定过。"),
+    N_("请先登录原来的账号，在“我的账号”里解除绑定。"),
+)
+
+
+def find_account(openid: str) -> Account | None:
+    """Return the open account that is linked to this WeChat user."""
+    query = (
+        select(Account)
+        .join(PersonSecret, PersonSecret.person_id == Account.person_id)
+        .where(
+            PersonSecret.kind == "wechat", PersonSecret.blind_index == queries.vault().index("wechat", openid)
+        )
+        .where(Account.closed_at.is_(None), Account.password_hash != "")
+    )
+    accounts = db.session.scalars(query).all()
+    # The index ignores case; OpenIDs do not.
+    return next((one for one in accounts if queries.secret(one.person_id, "wechat") == openid), None)
+
+
+def link_wechat(by: Actor, openid: str, now: datetime) -> None:
+    """Link the actor's account and notify them. Raises `Refused` if either side is linked already."""
+    permit(by, "people.link_wechat", 0, "")
+    require(find_account(openid) is None and not queries.secret(by.id, "wechat"), TAKEN)
+    actions.keep_secret(by.id, "wechat", openid)
+    journal.write_audit_entry(by, "people.link_wechat", None, now)
+    message = build_message(LINKED, alert=True)
+    people_hooks.notify_people.emit([by.id], message, "/account/wechat", now, at_once=True)
+
+
+def unlink_wechat(by: Actor, now: datetime) -> None:
+    """Remove the link of the actor's account."""
+    permit(by, "people.link_wechat", 0, "")
+    ending.end_wechat_link(by.id)
+    journal.write_audit_entry(by, "people.unlink_wechat", None, now)

@@ -1,0 +1,36 @@
+"""WeChat's built-in browser does not save files, so a download there explains how to open another browser."""
+
+from __future__ import annotations
+
+from urllib.parse import quote, urlencode
+
+from flask import Response, current_app, make_response, render_template, request
+
+_ANYWAY = "in_wechat"
+
+
+def is_wechat() -> bool:
+    """Return whether the request comes from WeChat's browser."""
+    return "MicroMessenger" in request.headers.get("User-Agent", "")
+
+
+def explain_download(response: Response) -> Response:
+    """Replace a download with instructions at the same URL, so that "Open in browser" fetches the file.
+
+    The answer to a form is left alone: it may hold codes that cannot be fetched again.
+    """
+    if not is_wechat() or request.method != "GET" or response.status_code != 200 or _ANYWAY in request.args:
+        return response
+    is_download = response.headers.get("Content-Disposition", "").startswith("attachment") or (
+        response.mimetype == "application/pdf" and "Android" in request.user_agent.string  # no PDF viewer
+    )
+    if not is_download or "text/html" not in request.headers.get("Accept", ""):  # a script or mini-program
+        return response
+    response.close()
+    path, query = quote(request.path), list(request.args.items(multi=True))
+    page = render_template(
+        "_frame/wechat_download.html",
+        file_url=f"{current_app.extensions['settings'].base_url}{path}?{urlencode(query)}".rstrip("?"),
+        anyway_url=f"{path}?{urlencode([*query, (_ANYWAY, '1')])}",
+    )
+    return make_response(page, {"Cache-Control": "no-store"})
