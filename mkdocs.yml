@@ -77,6 +77,8 @@ nav:
       - admin/existing-projects.md
       - admin/maps.md
       - admin/notifications.md
+      - admin/sms.md
+      - admin/wechat.md
       - admin/backup-and-restore.md
       - admin/keys.md
       - admin/upgrade.md

@@ -40,6 +40,7 @@ from micro_projects.web import (
     request_id,
     security,
     templating,
+    wechat_browser,
 )
 from micro_projects.web.application import Application
 from micro_projects.web.context import get_actor_or_none
@@ -109,6 +110,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     preview.init(app)
     idempotency.init(app)
     optimistic_lock.init(app)
+    app.after_request(wechat_browser.explain_download)  # runs first, so that its page gets the usual headers
     _sign_in(app)
     for module in registry.modules("access"):
         if hasattr(module, "ACTS"):
@@ -203,12 +205,17 @@ def _frame() -> dict[str, Any]:
     from micro_projects.front.frame import frame
 
     me = get_actor_or_none()
+    settings = current_app.extensions["settings"]
     return {
         "csp_nonce": security.nonce,
         "static_url": static_url,
         "me": me,
         "signed_in": me is not None,
         "held_back": me is not None and current_user.held_back,
+        "in_wechat": wechat_browser.is_wechat(),
+        "offers_wechat": bool(settings.wechat_app),
+        "message_channels": settings.channels,
+        "icp_number": settings.icp_number,
         **frame(),
     }
 

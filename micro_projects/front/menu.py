@@ -104,6 +104,7 @@ STAFF_PAGES = (
     Entry(_l("邀请居民"), "people.show_invitations", feature="invitations"),
     Entry(_l("导入项目台账"), "projects.upload_ledger"),
     Entry(_l("社区设置"), "founding.edit_settings"),
+    Entry(_l("发出的通知"), "delivery.log"),
     Entry(_l("账号和角色"), "people.administration"),
 )
 """Each is shown to the role holders whom its view's permission admits."""

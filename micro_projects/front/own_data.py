@@ -52,6 +52,7 @@ SECRETS = {
     "address": N_("地址"),
     "mail": N_("电子邮件"),
     "wecom": N_("企业微信"),
+    "wechat": N_("微信公众号"),
 }
 SEALED: dict[str, Callable[[int], Mapping[str, str]]] = {
     "need": lambda key: {"words": exchange.words(db.session.get_one(Need, key))},

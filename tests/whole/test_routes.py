@@ -93,6 +93,8 @@ def test_a_write_is_never_open_to_everybody(app: Flask) -> None:
         "api_v1.issue_token",
         "front.preferences",
         "notices.cosign",
+        "people.enter_sms_code",
+        "people.request_sms_code",
         "people.sign_in_code",
         "people.sign_in_post",
         "people.sign_out",

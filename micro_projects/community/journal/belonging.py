@@ -25,6 +25,8 @@ ALONE = frozenset(
         *("people.forget_contacts", "people.close_account", "people.forget_person", "delivery.choose"),
         *("places.import_calendar", "project.register_contractor", "bank.enter_account"),
         *("api.authorize", "api.revoke"),
+        *("people.redeem_sms_code", "people.link_wechat", "people.unlink_wechat"),
+        *("delivery.send_test", "delivery.resend"),
         *("log.witness", "log.rotate", "log.succeed"),
         *("payee_account.confirm", "payee_account.refuse", "payee_account.replace"),
     }

@@ -35,7 +35,7 @@ def disclosed(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> Non
 def mended(person_id: int, now: datetime) -> None:
     """Notify a resident that staff corrected their roll entry."""
     actions.send_notification(
-        [person_id], build_message(MENDED), url_for("people.roll_check"), now, at_once=True
+        [person_id], build_message(MENDED, alert=True), url_for("people.roll_check"), now, at_once=True
     )
 
 

@@ -7,6 +7,7 @@ ACTS = {
     "people.sign_out": ANYONE,
     "people.account": SIGNED_IN,
     "people.change_password": SIGNED_IN,
+    "people.link_wechat": SIGNED_IN,
     "people.two_step": SIGNED_IN,
     "people.activate": ANYONE,
     "people.print_slips": role("worker", "admin"),

@@ -105,6 +105,7 @@ def change_password(by: Actor, account: Account, new_hash: str, now: datetime) -
     account.password_hash = new_hash
     account.epoch += 1
     ending.end_codes([account.person_id], now)
+    ending.end_wechat_link(account.person_id)
     journal.write_audit_entry(by, "people.change_password", None, now)
 
 
@@ -224,6 +225,7 @@ def set_anew(by: Actor, place: Place, account: Account, new_hash: str, now: date
     account.password_hash = new_hash
     account.epoch += 1
     ending.end_codes([account.person_id], now)
+    ending.end_wechat_link(account.person_id)
     forget_two_step(account.person_id)  # this is also the recovery path for a lost phone
     journal.write_audit_entry(
         by, "people.reset_password", None, now, on_behalf_of=account.person_id, place=place.id

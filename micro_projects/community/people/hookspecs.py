@@ -37,6 +37,11 @@ def send_phone_code(person_id: int, phone: str, code: str, valid_until: datetime
     """Send the SMS code that confirms a new phone number."""
 
 
+@Hook
+def send_sign_in_code(person_id: int, phone: str, code: str, valid_until: datetime, now: datetime, /) -> None:
+    """Send the SMS code with which a person signs in."""
+
+
 @Event
 def notify_people(
     person_ids: Iterable[int | None], message: Sentence, url: str, now: datetime, /, *, at_once: bool = False

@@ -117,6 +117,7 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
     _keep_vote(kept.id, double.id, {one.entry_id for code, one in theirs.items() if code not in own}, now)
     _enrol(kept.id, double.id, now)
     twice = _end_second_vote(theirs, twice)
+    ending.end_wechat_link(double.id)
     _hand_over(kept.id, double.id)
     account = db.session.get(Account, double.id)
     if account is not None and account.closed_at is None:

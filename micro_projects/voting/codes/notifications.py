@@ -30,7 +30,11 @@ def printed(people: Sequence[int], round_: Round, now: datetime) -> None:
     """Notify the voter, or the whole household, that a voting letter was printed for them at the counter."""
     text = PRINTED_HOME if round_.unit == "household" else PRINTED
     send_notification(
-        people, build_message(text, round=round_.code), f"/rounds/{round_.code}", now, at_once=True
+        people,
+        build_message(text, round=round_.code, alert=True),
+        f"/rounds/{round_.code}",
+        now,
+        at_once=True,
     )
 
 
@@ -39,7 +43,7 @@ def checked_in(people: Sequence[int], round_: Round, shift: BoothShift, now: dat
     text = CHECKED_IN_HOME if round_.unit == "household" else CHECKED_IN
     send_notification(
         people,
-        build_message(text, venue=shift.venue, round=round_.code),
+        build_message(text, venue=shift.venue, round=round_.code, alert=True),
         f"/rounds/{round_.code}",
         now,
         at_once=True,

@@ -23,5 +23,9 @@ def handed_in(people: Sequence[int], round_: Round, now: datetime) -> None:
     """Notify the voter, or the whole household, immediately that their paper ballot was registered."""
     text = HANDED_IN_HOME if round_.unit == "household" else HANDED_IN
     send_notification(
-        people, build_message(text, round=round_.code), f"/rounds/{round_.code}/recorded", now, at_once=True
+        people,
+        build_message(text, round=round_.code, alert=True),
+        f"/rounds/{round_.code}/recorded",
+        now,
+        at_once=True,
     )

@@ -5,10 +5,11 @@ from __future__ import annotations
 import socket
 import warnings
 from dataclasses import replace
-from urllib.parse import urlsplit
+from urllib.parse import unquote_plus, urlsplit
 
 import httpx
 import pytest
+from flask import jsonify, request
 
 from config import WrongSetting, from_environment
 from micro_projects.community.people import actions, queries
@@ -18,6 +19,7 @@ from micro_projects.community.people.sign_in import two_step_actions, two_step_r
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
+from support.providers import serve
 
 pytestmark = [
     pytest.mark.founded,
@@ -186,3 +188,48 @@ def test_the_second_step_outlasts_a_password_that_ended_with_an_office(client, a
     answer = client.post("/sign-in/code", data={"code": two_step_rules.code(secret, step + 1)})
     assert answer.headers["Location"] == "/desk"
     assert "别人替您设的密码作废了" in client.get("/letters").text
+
+
+@pytest.fixture
+def token_endpoint(app):
+    """Use a provider that accepts only the client authentication in `method`, and only `secret`."""
+    from oidc_provider_mock import app as create_provider
+
+    mock, accepted = create_provider(), {"method": "client_secret_post", "secret": "a secret"}
+
+    @mock.before_request
+    def authenticate_client():
+        if request.path.endswith("/token"):
+            basic = request.authorization
+            method = "client_secret_basic" if basic else "client_secret_post"
+            secret = unquote_plus(basic.password) if basic else request.form.get("client_secret")
+            if {"method": method, "secret": secret} != accepted:
+                return {"error": "invalid_client", "error_description": f"wrong: {secret}"}, 401
+
+    @mock.after_request
+    def advertise(response):
+        if request.path.endswith("openid-configuration"):
+            return jsonify(response.json | {"token_endpoint_auth_methods_supported": [accepted["method"]]})
+        return response
+
+    with serve(mock) as url:
+        httpx.put(f"{url}/users/zaice", json={"national_id": "NEW0000001"}).raise_for_status()
+        app.extensions["settings"] = replace(app.extensions["settings"], oidc_issuer=url)
+        yield accepted
+
+
+@pytest.mark.parametrize("method", ["client_secret_post", "client_secret_basic"])
+def test_uses_the_client_authentication_on_offer(client, resident, token_endpoint, method):
+    token_endpoint["method"] = method
+    assert client.get(through(client, "zaice")).location == "/desk"
+
+
+@pytest.mark.parametrize(
+    ("change", "cause"),
+    [({"secret": "rotated"}, "invalid_client"), ({"method": "private_key_jwt"}, "offers neither")],
+)
+def test_logs_the_cause_without_the_secret(client, resident, token_endpoint, caplog, change, cause):
+    token_endpoint.update(change)
+    assert client.get(through(client, "zaice")).status_code == 502
+    assert cause in caplog.text
+    assert "a secret" not in caplog.text

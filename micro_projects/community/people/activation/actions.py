@@ -111,7 +111,9 @@ def activate(
                 by, "people.renew_password", None, now, on_behalf_of=slip.person_id, origin=origin
             )
         url = url_for("people.account")
-        people_hooks.notify_people.emit([slip.person_id], build_message(RENEWED), url, now, at_once=True)
+        people_hooks.notify_people.emit(
+            [slip.person_id], build_message(RENEWED, alert=True), url, now, at_once=True
+        )
         return account
     facts = {"origin": origin} if origin else {}
     journal.write_audit_entry(
@@ -135,6 +137,7 @@ def choose(person_id: int, login: str, password_hash: str, now: datetime) -> Acc
         forget_two_step(person_id)  # accounts closed by earlier releases may still have it
     account.password_hash = password_hash
     account.epoch += 1
+    ending.end_wechat_link(person_id)
     return account
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from flask import redirect, render_template, request, url_for
+from flask import redirect, render_template, request, session, url_for
 
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation.forms import ChooseAccount, ChoosePassword
@@ -14,6 +14,10 @@ from micro_projects.community.people.sign_in import two_step_views
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.security import same_site
+
+NEXT = "after_activation"
+"""Session key for the page that the user was on the way to."""
 
 
 def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:
@@ -30,8 +34,9 @@ def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:
             require(form.validate(), rules.FORM_INCOMPLETE)
             require(rules.strong(form.password.data), rules.WEAK_PASSWORD)
             new_hash = actions.hash_password(form.password.data)
+            next_page = same_site(session.get(NEXT), url_for("people.activated"))
             two_step_views.let_in(choose("" if known else form.login.data or "", new_hash))
-            return redirect(url_for("people.activated"), 303)
+            return redirect(next_page, 303)
         except Refused as refused:
             extra, status = [] if form.errors else format_refusal_lines(refused), refused.refusal.status
     page = render_template(

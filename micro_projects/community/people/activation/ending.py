@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 
-from sqlalchemy import ColumnElement, select, update
+from sqlalchemy import ColumnElement, delete, select, update
 
 from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people import office_queries, queries
@@ -54,12 +54,20 @@ def end_sent(person_ids: Sequence[int], kinds: Sequence[str], now: datetime) -> 
     end_codes(person_ids, now, Activation.channel.in_(channels))
 
 
+def end_wechat_link(person_id: int) -> None:
+    """Unlink WeChat, so that whoever had access to the account before cannot come back through it."""
+    db.session.execute(
+        delete(PersonSecret).where(PersonSecret.person_id == person_id, PersonSecret.kind == "wechat")
+    )
+
+
 def after_new_role(person_id: int, now: datetime) -> None:
     """Cancel a new role holder's activation code or staff-set password if whoever issued it has no authority over
     the account any more, and notify them.
 
     The caller writes the audit entry.
     """
+    end_wechat_link(person_id)
     code_ended = _end_code(person_id, now)
     if _end_password(person_id, now):
         _ask_for_another(person_id, PASSWORD_ENDED, NEEDS_WAY_IN, now)

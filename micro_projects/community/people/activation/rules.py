@@ -15,7 +15,7 @@ LENGTH, GROUP = 12, 4
 LIFE = timedelta(days=30)
 ASKED_LIFE = timedelta(hours=1)
 """Lifetime of a code requested through self-service."""
-ADDRESSES = {"sms": "phone", "mail": "mail", "wecom": "wecom"}
+ADDRESSES = {"sms": "phone", "mail": "mail", "wecom": "wecom", "wechat": "wechat"}
 """The `PersonSecret` kind that holds each personal channel's address, in order of preference."""
 CODES_GO_BY = frozenset({"sms", "mail", "wecom"})
 """Channels private enough for codes; they must come first in `ADDRESSES`."""

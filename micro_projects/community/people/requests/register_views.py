@@ -6,7 +6,7 @@ import json
 from datetime import datetime
 from typing import Any
 
-from flask import redirect, render_template, request, session, url_for
+from flask import current_app, redirect, render_template, request, session, url_for
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
@@ -20,6 +20,7 @@ from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests import rules
 from micro_projects.community.people.requests.forms import WhereILive, WhoIAm
 from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
+from micro_projects.community.people.sign_in import sms_actions, sms_views
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -57,9 +58,7 @@ def register() -> Any:
             session.clear()
             known = requests.confirmed_by_roll(said, now())
             if known is not None and codes.reached_by([known], ["sms"]):
-                with begin_form_write() as at:
-                    asking.send_code(asking.VISITOR, known, said, at)
-                return redirect(url_for("people.activate", sent=""), 303)
+                return _send_code(known, said)
             session[SAID] = pending_files.keep(json.dumps(said), "register")
             return redirect(url_for("people.register_address"), 303)
     by_sms = "sms" in codes.open_channels()
@@ -71,6 +70,18 @@ def register() -> Any:
         may_join=any(without_id),
     )
     return page, status
+
+
+def _send_code(person_id: int, said: Newcomer) -> Any:
+    """Send an activation code, or six digits where SMS goes by template, and redirect to where it is entered."""
+    by_template = current_app.extensions["settings"].sms_provider
+    with begin_form_write() as at:
+        asking.send_code(asking.VISITOR, person_id, said, at)
+        if by_template:
+            sms_actions.send_code(asking.VISITOR, said.phone, request.remote_addr or "", at, person_id)
+    if by_template:
+        return sms_views.redirect_to_code(said.phone, person_id)
+    return redirect(url_for("people.activate", sent=""), 303)
 
 
 def count_attempt(identity: str, address: str) -> None:
