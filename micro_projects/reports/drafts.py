@@ -12,13 +12,15 @@ from micro_projects.reports import overview, queries
 from micro_projects.reports.compliance.export import describe_cell
 from micro_projects.reports.compliance.queries import list_compliance
 from micro_projects.reports.compliance.rules import STEPS
+from micro_projects.reports.register.export import describe_progress, get_deadline
+from micro_projects.reports.register.queries import Entry, list_entries, load_totals
 from micro_projects.reports.scope import Scope
 from micro_projects.reports.word import Draft
 from micro_projects.supervision.audits import queries as audits
 from micro_projects.supervision.audits.models import Audit
 from micro_projects.supervision.audits.rules import OUTCOMES
 from micro_projects.supervision.oversight.findings.models import Finding
-from micro_projects.supervision.oversight.machine import FINDING_STATES
+from micro_projects.supervision.oversight.findings.rules import OFFICES
 from micro_projects.supervision.oversight.rules import RAISED_AS, SEVERITIES
 from micro_projects.web.formatting import day, get_place_name, moment, money
 
@@ -29,7 +31,7 @@ def write_annual_report(scope: Scope, now: datetime) -> bytes:
     draft = Draft(_("%(place)s%(year)d年民生微实事年度报告（草稿）", place=name, year=scope.year), now)
     draft.add_text(_("数据截至%(at)s。", at=moment(now)))
     _add_year(draft, scope, now)
-    _add_findings(draft, queries.list_year_findings(scope))
+    _add_findings(draft, queries.list_year_findings(scope), now)
     draft.add_heading(_("经验和下一步工作"))
     draft.add_prompt(_("请填写主要做法、存在的不足和下一年度的安排。"))
     return draft.save()
@@ -70,7 +72,7 @@ def _finish_audit_report(
     draft.add_text(_("数据截至%(at)s。", at=moment(now)))
     for scope in scopes:
         _add_year(draft, scope, now)
-    _add_findings(draft, findings)
+    _add_findings(draft, findings, now)
     draft.add_heading(_("审计评价和建议"))
     draft.add_prompt(_("请填写审计评价、处理意见和建议。"))
     return draft.save()
@@ -131,17 +133,38 @@ def _add_compliance(draft: Draft, scope: Scope, now: datetime) -> None:
         draft.add_table([_("项目名称"), _("环节"), _("例外情况")], lines)
 
 
-def _add_findings(draft: Draft, findings: Sequence[Finding]) -> None:
-    """Add each finding with its state of rectification."""
+def _add_findings(draft: Draft, findings: Sequence[Finding], now: datetime) -> None:
+    """Add each finding with its state of rectification, as in the register."""
+    condition = Finding.id.in_([finding.id for finding in findings])
+    totals = load_totals(condition, now)
     draft.add_heading(_("发现的问题和整改情况"))
-    draft.add_table(
-        [_("编号"), _("发现事项"), _("状态")],
-        [
-            [
-                f"{finding.code}\n{_(RAISED_AS[finding.raised_as])} · {_(SEVERITIES[finding.severity])}",
-                finding.told,
-                _(FINDING_STATES[finding.state]),
-            ]
-            for finding in findings
-        ],
+    draft.add_text(
+        _(
+            "共%(n)d条发现事项，逾期%(late)d条。涉及金额%(amount)s，已追回%(recovered)s。",
+            n=totals.findings,
+            late=totals.overdue,
+            amount=money(totals.amount),
+            recovered=money(totals.recovered),
+        )
     )
+    draft.add_table(
+        [_("编号"), _("发现事项"), _("整改情况")],
+        [_describe_finding(entry, now) for entry in list_entries(condition)],
+    )
+
+
+def _describe_finding(entry: Entry, now: datetime) -> list[str]:
+    """Return a finding's three cells; more columns would not fit a portrait page."""
+    finding, deadline = entry.finding, get_deadline(entry.finding)
+    details = {
+        _("责任方"): _(OFFICES[finding.office]),
+        _("期限"): day(deadline, weekday=False) if deadline else "",
+        _("涉及金额"): money(finding.amount) if finding.amount else "",
+        _("已追回"): money(entry.recovered) if entry.recovered else "",
+    }
+    lines = [label + _("：") + value for label, value in details.items() if value]
+    return [
+        f"{finding.code}\n{_(RAISED_AS[finding.raised_as])} · {_(SEVERITIES[finding.severity])}",
+        finding.told,
+        "\n".join([describe_progress(finding, now), *lines]),
+    ]

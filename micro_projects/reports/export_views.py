@@ -36,7 +36,7 @@ def export_ledger(place: str, year: int) -> Response:
     if month := request.args.get("month", "").strip():
         at = min(at, midnight(rules.parse_month_end(month, year), ZONE, 1) - datetime.resolution)
     name = f"{place}-{year}-ledger-{at.astimezone(ZONE):%Y%m%d}.xlsx"
-    return _send_export(name, lambda: write_workbook(build_ledger(scope, at)))
+    return send_export(name, lambda: write_workbook(build_ledger(scope, at)))
 
 
 @bp.get("/reports/<place>/<int:year>/disclosures.xlsx")
@@ -44,7 +44,7 @@ def export_ledger(place: str, year: int) -> Response:
 def export_compliance(place: str, year: int) -> Response:
     """Send the whole compliance report."""
     scope, base_url = load_scope(place, year), current_app.extensions["settings"].base_url
-    return _send_export(
+    return send_export(
         f"{place}-{year}-disclosures.xlsx",
         lambda: write_workbook(build_sheets(scope, list_compliance(scope, now()), base_url, now())),
     )
@@ -55,7 +55,7 @@ def export_compliance(place: str, year: int) -> Response:
 def draft_annual_report(place: str, year: int) -> Response:
     """Send a draft of the annual report."""
     scope = load_scope(place, year)
-    return _send_export(f"{place}-{year}-annual.docx", lambda: drafts.write_annual_report(scope, now()))
+    return send_export(f"{place}-{year}-annual.docx", lambda: drafts.write_annual_report(scope, now()))
 
 
 @bp.get("/reports/<place>/<int:year>/audit.docx")
@@ -64,7 +64,7 @@ def draft_year_audit_report(place: str, year: int) -> Response:
     """Send the area's auditor a draft report on the whole year."""
     scope = load_scope(place, year)
     permit(get_actor(), "audit.read", scope.place.id, scope.place.path)
-    return _send_export(f"{place}-{year}-audit.docx", lambda: drafts.write_year_audit_report(scope, now()))
+    return send_export(f"{place}-{year}-audit.docx", lambda: drafts.write_year_audit_report(scope, now()))
 
 
 @bp.get("/audits/<code>/report.docx")
@@ -78,10 +78,10 @@ def draft_audit_report(code: str) -> Response:
         place = places.by_id(place.parent_id)
     years = [year for year in sorted(load_years(place)) if audit.since_on.year <= year <= audit.until_on.year]
     scopes = [load_scope(place.code, year) for year in years]
-    return _send_export(f"{code}.docx", lambda: drafts.write_audit_report(audit, scopes, now()))
+    return send_export(f"{code}.docx", lambda: drafts.write_audit_report(audit, scopes, now()))
 
 
-def _send_export(name: str, write: Callable[[], bytes]) -> Response:
+def send_export(name: str, write: Callable[[], bytes]) -> Response:
     """Build a file in one of the slots for slow work and send it as a download."""
     with acquire_slot():
         response = Response(write(), mimetype=WORKBOOK if name.endswith(".xlsx") else WORD)

@@ -28,7 +28,7 @@ PAGE_SIZE = 50
 @allow("reports.read")
 def open_overview() -> Any:
     """Redirect to the overview of the user's area in its latest year."""
-    return _redirect_to_latest("reports.show_overview", _find_own_area())
+    return _redirect_to_latest("reports.show_overview", find_own_area())
 
 
 @bp.get("/reports/<place>")
@@ -42,10 +42,10 @@ def open_area_overview(place: str) -> Any:
 @allow("reports.read")
 def open_compliance() -> Any:
     """Redirect to the compliance report of the user's area in its latest year with projects."""
-    return _redirect_to_latest("reports.show_compliance", _find_own_area(), needs_projects=True)
+    return _redirect_to_latest("reports.show_compliance", find_own_area(), needs_projects=True)
 
 
-def _find_own_area() -> Place:
+def find_own_area() -> Place:
     """Return the widest area that the user oversees, or else the district."""
     actor = get_actor_or_none()
     if paths := actor.paths("auditor", "district", "officer", "finance") if actor else ():

@@ -41,6 +41,7 @@ OWN: dict[str, Tried] = {
     "contract_replaced": ({"contract": "ended_at IS NULL"}, "UPDATE contract SET ended_at = at"),
     "contractor_speaker": ({"contractor": ""}, "UPDATE contractor SET person_id = person_id + 1"),
     "finding_answered": ({"finding": "state = 'raised'"}, "UPDATE finding SET state = 'answered'"),
+    "finding_terms_fixed": ({"finding": ""}, "UPDATE finding SET addressees = 'finance'"),
     "finding_fixed": ({"finding": ""}, "UPDATE finding SET text = 'other'"),
     "milestone_plan": ({"contract": "amount = 5"}, "milestone amount = 6"),
     "past_project_cost_insert": ({}, "past_project"),

@@ -20,7 +20,6 @@ WITHOUT = {
     "deliberation/forums/part_actions.py lineup_for": "a reading before `reply`, which asks",
     "community/files/actions.py attach_file": "part of the act that a file belongs to",
     "disclosure/objections/actions.py standing_of": "a question, for showing the form",
-    "supervision/oversight/findings/actions.py may_answer": "a question, for showing the form",
     "supervision/oversight/findings/actions.py may_review": "a question, for showing the form",
     "supervision/oversight/visits/actions.py require_serving": "itself a guard: who serves on this project",
     "community/people/requests/actions.py require_own_number": "itself a guard: who knows the account's number",

@@ -43,6 +43,7 @@ LABELS_AT: Mapping[str, Mapping[str, str]] = ending_labels.AT | {
     "money.pay": {"kind": N_("哪一种款"), "number": N_("第几号请款")},
     "money.pledge_ended": {"number": N_("第几笔出资约定")},
     "money.pledged": {"number": N_("第几笔出资约定")},
+    "money.reclaim": {"reference": N_("银行回单号")},
     "money.reverse": {"cause": N_("为什么冲回"), "number": N_("第几号请款")},
     "money.release_retention": {"kind": N_("哪一种款"), "number": N_("第几号请款")},
     "notice.E1": {"quotations": N_("收到几份报价")},

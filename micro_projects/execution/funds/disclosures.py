@@ -127,8 +127,8 @@ KINDS = (
     ),
     DisclosureKind(
         "money.reclaim",
-        N_("追回预付款"),
-        N_("终止项目追回没有做完部分的预付款时公开分录。"),
+        N_("追回款项"),
+        N_("收回没有做完部分的预付款，或者按发现事项追回款项时公开分录。"),
         "project.record_reclaim",
     ),
     DisclosureKind(

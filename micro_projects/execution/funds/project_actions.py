@@ -130,7 +130,7 @@ def penalize(
 def reclaim(
     by: Actor, project: SubjectRow, amount: Money, words: Sentence, now: datetime, facts: Facts = None
 ) -> None:
-    """Post the repayment of an unearned advance, returning it to the project's sources."""
+    """Post a repaid advance or money recovered on a finding, returning it to the project's sources."""
     _give_back(by, "reclaim", project, [("paid", amount)], words, facts, now)
 
 

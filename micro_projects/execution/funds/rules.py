@@ -120,7 +120,7 @@ ACT_WORDS = {
     "pay": N_("付款"),
     "settle": N_("结余退回"),
     "terminate": N_("项目终止"),
-    "reclaim": N_("收回预付款"),
+    "reclaim": N_("收回预付款或问题资金"),
     "release_retention": N_("退还质保金"),
     "return": N_("年度结束退回"),
     "top_up": N_("追加拨入"),

@@ -21,7 +21,7 @@ from micro_projects.execution.bank.rules import SHOWN_WITHIN, payment_code
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.ending import retention_queries
 from micro_projects.execution.funds import project_actions as funds
-from micro_projects.execution.payments import advance_actions
+from micro_projects.execution.payments import advance_actions, recovery_queries
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import rules as payment_rules
@@ -120,7 +120,7 @@ def propose_reversal(
 def _require_possible(project: Project, request: PaymentRequest, cause: str, now: datetime) -> None:
     """Raise `Refused` if a later step prevents reversing the payment.
 
-    Such steps are a new payment order, its retention being paid out or reserved, and repayment of the advance.
+    Such steps are a new payment order, its retention being paid out or reserved, and a repayment or recovery.
     """
     codes = {request.id: payment_code(project.code, request.number)}
     out = attempt_queries.not_to_reverse(project.path, codes)
@@ -137,6 +137,9 @@ def _require_possible(project: Project, request: PaymentRequest, cause: str, now
         require(request.withheld <= free, refusals.RETENTION_PROMISED, withheld=request.withheld)
     back = _reclaimed(project, request) if request.kind == "advance" else None
     require(not back, refusals.ADVANCE_RECLAIMED, reclaim=back)
+    if request.mending_id is None and (recovered := recovery_queries.sum_for_contract(request.contract_id)):
+        left = recovery_queries.compute_recoverable(db.session.get_one(Contract, request.contract_id))
+        require(request.amount - request.withheld <= left, refusals.PARTLY_RECOVERED, amount=recovered)
 
 
 def _reclaimed(project: Project, request: PaymentRequest) -> Money | None:

@@ -318,6 +318,11 @@ RETENTION_PROMISED = Refusal(
     N_("这笔款留下的质保金%(withheld)s里，有的已经留给了代修的单位，不能冲回。"),
     N_("退回的钱请先在银行流水里写明它是什么；代修的单位过期不请款的，可以再办。"),
 )
+PARTLY_RECOVERED = Refusal(
+    "partly_recovered",
+    N_("这份合同已经追回%(amount)s，这笔付款不能再整笔冲回。"),
+    N_("其余退回的钱，请在发现事项的页面登记。"),
+)
 ADVANCE_RECLAIMED = Refusal(
     "advance_reclaimed",
     N_("没有挣得的预付款%(reclaim)s已经登记收回，这笔付款不再冲回。"),

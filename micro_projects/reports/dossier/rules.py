@@ -52,7 +52,9 @@ CHAPTERS = {
             "inspection",
         ),
     ),
-    "payments": Chapter(N_("付款"), "settled", ("money.pay",), ("money.reverse", "money.release_retention")),
+    "payments": Chapter(
+        N_("付款"), "settled", ("money.pay",), ("money.reverse", "money.reclaim", "money.release_retention")
+    ),
     "acceptance": Chapter(N_("验收"), "accepted", ("notice.E3",), ("project.acceptance", "project.rectif")),
     "settlement": Chapter(N_("决算"), "settled", ("notice.E4",), ("project.account", "money.settle")),
     "evaluation": Chapter(N_("评价"), "closed", ("notice.E5",), ("library.",)),

@@ -21,6 +21,8 @@ ACTS = {
     "finding.raise": role("supervisor", "auditor", "affairs"),
     "finding.answer": role("worker", "officer", "moderator", "contractor", "finance", "district"),
     "finding.review": role("supervisor", "auditor", "affairs"),
+    "finding.record_recovery": role("finance"),
+    "finding.escalate": THE_CLOCK,
     "finding.hold": role("supervisor"),
     "finding.disclose_overdue": THE_CLOCK,
 }

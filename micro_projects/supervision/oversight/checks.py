@@ -1,4 +1,4 @@
-"""The consistency check for invariant 9: supervisors were drawn and do not supervise their own projects."""
+"""Consistency checks: supervisors were drawn and are independent (invariant 9); recoveries are in the ledger (8)."""
 
 from __future__ import annotations
 
@@ -9,6 +9,9 @@ from sqlalchemy import and_, exists, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import Lot, LotPlace
 from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.funds.models import Posting
+from micro_projects.execution.funds.strikes.queries import of_cycle
+from micro_projects.execution.payments.recovery_models import Recovery
 from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -45,4 +48,15 @@ def seats() -> Iterator[Finding]:
         yield Finding(CHECK, f"project {code}: person {person} may not supervise it")
 
 
-CHECKS = (seats,)
+def check_recoveries() -> Iterator[Finding]:
+    """Yield a finding for each recovery whose amount differs from its postings."""
+    query = select(SubjectRow.code, Recovery.amount, Posting).join_from(Recovery, Posting)
+    rows = db.session.execute(query.join(SubjectRow, SubjectRow.id == Recovery.finding_id)).all()
+    cycles = {posting.cycle_id for _, _, posting in rows}
+    posted = {entry.first.posting.id: entry.amount for cycle in cycles for entry in of_cycle(cycle)}
+    for code, amount, posting in rows:
+        if posting.act != "reclaim" or posted.get(posting.id, posting.amount) != amount:
+            yield Finding("8 ledger", f"finding {code}: its recovery differs from posting {posting.number}")
+
+
+CHECKS = (seats, check_recoveries)

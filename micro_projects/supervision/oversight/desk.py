@@ -8,6 +8,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.oversight import desk_queries, rules
+from micro_projects.supervision.oversight.models import Finding
 
 LOT = N_("准备项目“%(title)s”的监督员抽签")
 SERVE = N_("您监督项目“%(title)s”：到现场看看并记录")
@@ -15,11 +16,12 @@ CALL = N_("项目“%(title)s”征集居民监督员，可以报名")
 ANSWER = N_("书面答复发现事项%(code)s")
 REVIEW = N_("复查您提出的发现事项%(code)s")
 TAKEN_OVER = N_("复查发现事项%(code)s：提出人已经卸任")
+CHASE = N_("督办逾期的发现事项%(code)s")
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return the actor's supervision tasks: draws to prepare, projects to supervise or volunteer for, and findings
-    to answer or review.
+    to answer, review or chase.
     """
     items = []
     if actor.roles & {"worker", "moderator"}:
@@ -32,15 +34,22 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     if actor.roles:
         items += [
             DeskItem(
-                ANSWER if f.state == "raised" else REVIEW if f.raised_by == actor.id else TAKEN_OVER,
+                _name_task(f, actor) if own else CHASE,
                 "oversight.finding",
                 {"code": f.code},
                 f.due_at,
                 {"code": f.code},
             )
-            for f in desk_queries.findings(actor, now)
+            for f, own in desk_queries.list_finding_tasks(actor, now)
         ]
     return items
+
+
+def _name_task(finding: Finding, actor: Actor) -> str:
+    """Return the message id of the actor's own task on a finding."""
+    if finding.state == "raised":
+        return ANSWER
+    return REVIEW if finding.raised_by == actor.id else TAKEN_OVER
 
 
 def _own(p: desk_queries.OfProject) -> DeskItem:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import Executable, ScalarSelect, and_, false, func, or_, select
+from sqlalchemy import ColumnElement, Executable, ScalarSelect, and_, case, false, func, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.db.expressions import in_or_below
@@ -22,6 +22,7 @@ from micro_projects.kernel.desk import MOST
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.page_queries import apart_from
 from micro_projects.supervision.oversight.findings import review_queries
+from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER, HANDLERS, OFFICES, SUPERIORS
 from micro_projects.supervision.oversight.models import Consent, Finding, Supervision, Supervisor
 from micro_projects.supervision.oversight.rules import RAISED_AS
 from micro_projects.web import context
@@ -113,26 +114,44 @@ def _seats_of(person_id: int) -> ScalarSelect[int]:
 
 def findings(actor: Actor, now: datetime | None = None) -> Sequence[Finding]:
     """Return the findings awaiting the actor's answer or review, earliest due first."""
-    return db.session.scalars(*_findings(actor, review_queries.day(now or context.now()))).all()
+    return [finding for finding, own in list_finding_tasks(actor, now or context.now()) if own]
+
+
+def list_finding_tasks(actor: Actor, now: datetime) -> list[tuple[Finding, bool]]:
+    """Return the findings that the actor must answer or review (True), then overdue ones to chase (False)."""
+    rows = db.session.execute(*_findings(actor, review_queries.day(now), now))
+    return [(finding, bool(own)) for finding, own in rows]
 
 
 @built_once
-def _findings(actor: Actor, today: date) -> Executable:
-    """Build the query for findings awaiting the actor's answer or review."""
-    mine = (
+def _findings(actor: Actor, today: date, now: datetime) -> Executable:
+    """Build the query for `list_finding_tasks`."""
+    to_review = review_queries.waits_for(actor.id, today) if actor.roles & RAISED_AS.keys() else false()
+    own = or_(_awaits_answer(actor), to_review)
+    to_chase = and_(Finding.due_at <= now, in_or_below(SubjectRow.path, actor.paths(*SUPERIORS)))
+    is_own = case((own, 1), else_=0).label("own")
+    query = select(Finding, is_own).join(SubjectRow, SubjectRow.id == Finding.id)
+    query = query.where(Finding.state.in_(("raised", "answered")), or_(own, to_chase))
+    return query.order_by(is_own.desc(), Finding.due_at).limit(MOST)
+
+
+def _awaits_answer(actor: Actor) -> ColumnElement[bool]:
+    """Return the SQL condition that one of the actor's offices has yet to answer a finding."""
+    contracts = (
         select(Contract.project_id)
         .join(Contractor, Contractor.id == Contract.contractor_id)
         .where(Contractor.person_id == actor.id, Contract.ended_at.is_(None))
     )
-    to_answer = and_(
-        Finding.state == "raised",
-        Finding.raised_by != actor.id,
-        or_(
-            in_or_below(SubjectRow.path, actor.paths("worker", "officer")),
-            and_(Finding.payment.is_not(None), in_or_below(SubjectRow.path, actor.paths("finance"))),
-            Finding.about_id.in_(mine),
-        ),
-    )
-    to_review = review_queries.waits_for(actor.id, today) if actor.roles & RAISED_AS.keys() else false()
-    query = select(Finding).join(SubjectRow, SubjectRow.id == Finding.id).where(or_(to_answer, to_review))
-    return query.order_by(Finding.due_at).limit(MOST)
+    conditions = []
+    for office in sorted(actor.roles & OFFICES.keys()):
+        awaited = Finding.awaiting.contains(office)
+        unnamed = Finding.awaiting.contains(ANY_HANDLER) & ~Finding.addressees.contains(office)
+        if office in HANDLERS:
+            awaited |= unnamed
+        elif office == "finance":  # not stored as an addressee by earlier releases
+            awaited |= unnamed & Finding.payment.is_not(None)
+        if office == "contractor":
+            conditions.append(awaited & Finding.about_id.in_(contracts))
+        else:
+            conditions.append(awaited & in_or_below(SubjectRow.path, actor.paths(office)))
+    return and_(Finding.state == "raised", Finding.raised_by != actor.id, or_(false(), *conditions))

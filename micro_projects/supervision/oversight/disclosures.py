@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from micro_projects.kernel.disclosure import DisclosureKind
 from micro_projects.kernel.refusal import N_
+from micro_projects.supervision.oversight.findings.rules import OFFICES
 from micro_projects.supervision.oversight.machine import FINDING_STATES
 from micro_projects.supervision.oversight.rules import ALL_CHECKS, FOUND, SEVERITIES, TIER_NAMES
 
@@ -95,6 +96,8 @@ KINDS = (
 )
 
 CODES = {
+    "addressees": OFFICES,
+    "responsible_office": OFFICES,
     "check": ALL_CHECKS,
     "found": FOUND,
     "severity": SEVERITIES,

@@ -12,15 +12,27 @@ from wtforms import (
     DateTimeLocalField,
     IntegerField,
     RadioField,
+    SelectField,
+    SelectMultipleField,
     StringField,
     TextAreaField,
 )
 from wtforms.fields import SelectChoice
 from wtforms.validators import NumberRange, Optional, Regexp
+from wtforms.widgets import CheckboxInput, ListWidget
 
-from micro_projects.community.files.forms import AltField, PhotoField
+from micro_projects.community.files.forms import AltField, PhotoField, TableField
+from micro_projects.community.files.preparing import Prepared
 from micro_projects.supervision.oversight import rules
-from micro_projects.web.forms import Form, at_most, reject_personal_numbers, require_choice, required
+from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER, OFFICES
+from micro_projects.web.forms import (
+    Form,
+    MoneyField,
+    at_most,
+    reject_personal_numbers,
+    require_choice,
+    required,
+)
 
 
 class Consent(Form):
@@ -117,7 +129,24 @@ class Report(Form):
     )
 
 
-class Raise(Form):
+class AttachmentForm(Form):
+    """A form with up to three public documents."""
+
+    document1 = TableField(_l("附件%(n)d", n=1))
+    document2 = TableField(_l("附件%(n)d", n=2))
+    document3 = TableField(_l("附件%(n)d", n=3))
+
+    @property
+    def uploads(self) -> list[TableField]:
+        """The upload fields."""
+        return [self.document1, self.document2, self.document3]
+
+    def list_documents(self) -> list[Prepared]:
+        """Return the documents stored during validation."""
+        return [upload.prepared for upload in self.uploads if upload.prepared]
+
+
+class Raise(AttachmentForm):
     """The form for raising a finding."""
 
     severity = RadioField(_l("严重程度"), [require_choice()], choices=[])
@@ -128,6 +157,21 @@ class Raise(Form):
     )
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
+    amount = MoneyField(_l("涉及金额"))
+    office = SelectField(
+        _l("责任方"),
+        choices=[SelectChoice(key, _l(label)) for key, label in OFFICES.items()],
+        default=ANY_HANDLER,
+    )
+    others = SelectMultipleField(
+        _l("还要谁分别答复"),
+        choices=[SelectChoice(key, _l(label)) for key, label in OFFICES.items() if key != ANY_HANDLER],
+        widget=ListWidget(prefix_label=False),
+        option_widget=CheckboxInput(),
+    )
+    deadline = DateField(
+        _l("整改期限"), [Optional()], description=_l("各方最晚在这一天答复；不填的，按严重程度计算。")
+    )
     hold = BooleanField(
         _l("同时暂缓这个项目的下一笔付款"),
         description=_l("答复并由您复查了结后自动恢复；您逾期没有复查，也会恢复。"),
@@ -154,9 +198,10 @@ class Raise(Form):
             del self.hold
 
 
-class Answer(Form):
+class Answer(AttachmentForm):
     """The form for answering a finding."""
 
+    office = SelectField(_l("代表哪一方答复"), choices=[], validate_choice=False)
     text = TextAreaField(
         _l("书面答复"),
         [required(), at_most(3000), reject_personal_numbers],
@@ -164,6 +209,16 @@ class Answer(Form):
     )
     photo = PhotoField(_l("改好后的照片"))
     alt = AltField(of="photo")
+
+
+class RecoveryForm(Form):
+    """The form for booking money recovered on a finding."""
+
+    contract = SelectField(_l("退款单位"), [require_choice()], choices=[], coerce=int, validate_choice=False)
+    amount = MoneyField(_l("到账金额"), [required()])
+    reference = StringField(
+        _l("银行回单号"), [required(_l("请照银行回单填写。")), at_most(80)], description=_l("会公开。")
+    )
 
 
 class Review(Form):

@@ -31,6 +31,7 @@ from micro_projects.supervision.oversight.desk import desk
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.findings import review_queries
+from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
@@ -127,7 +128,10 @@ def _to_mend_since(finding: Finding, contract: Contract | None, last: datetime |
     """
     if finding.severity not in rules.DEFECTS or finding.payment is not None:
         return None
-    since = last or (finding.state_since if finding.state == "raised" else None)
+    office = "contractor" if "contractor" in finding.offices else ANY_HANDLER
+    if office not in finding.offices:
+        return None
+    since = last or (finding.state_since if office in finding.pending else None)
     return since if contract and contract.at <= finding.raised_at else None
 
 

@@ -14,6 +14,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.supervision.oversight import queries, rules
 from micro_projects.supervision.oversight.findings import actions as finding_actions
+from micro_projects.supervision.oversight.findings import escalation_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.models import Finding, Supervision, Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
@@ -49,6 +50,21 @@ def disclose_late_finding(due: Due, now: datetime) -> None:
     finding = db.session.get_one(Finding, int(due.key.split(":")[0]))
     if finding.due_at is not None and finding.due_at <= now and finding.overdue_at is None:
         finding_actions.disclose_overdue(CLOCK_ACTOR, finding, now)
+
+
+def list_escalations(now: datetime) -> Iterator[Due]:
+    """Yield a due job for each overdue finding of which the district must be notified."""
+    for finding in db.session.scalars(finding_queries.select_to_escalate(now)).all():
+        at = finding.escalate_at or finding.overdue_at
+        assert at is not None
+        yield Due(f"{finding.id}:{at.isoformat()}", at)
+
+
+def escalate_finding(due: Due, now: datetime) -> None:
+    """Escalate the due finding, if it is still overdue."""
+    query = finding_queries.select_to_escalate(now).where(Finding.id == int(due.key.split(":")[0]))
+    if finding := db.session.scalar(query):
+        escalation_actions.escalate_finding(CLOCK_ACTOR, finding, now)
 
 
 def over(now: datetime) -> Iterator[Due]:
@@ -100,6 +116,12 @@ JOBS = (
         late_findings,
         disclose_late_finding,
         among=any_of(finding_queries.select_overdue(NOW)),
+    ),
+    Job(
+        "oversight.finding_escalation",
+        list_escalations,
+        escalate_finding,
+        among=any_of(finding_queries.select_to_escalate(NOW)),
     ),
     Job("oversight.discharge", over, discharge, among=Supervisor.state == "serving", turns_on=newest_act),
     Job(

@@ -49,7 +49,8 @@ def _unearned(life: ProjectHistory, contract: Contract) -> int:
         p.paid for p in life.payments if p.contract is contract and p.kind == "advance" and not p.reversed
     )
     kinds = ("money.reclaim", "money.strike")
-    back = sum(t.fen for t in life.transactions if t.contract is contract and t.seen.kind in kinds)
+    repaid = (t for t in life.transactions if t.contract is contract and t.seen.kind in kinds)
+    back = sum(t.fen for t in repaid if "finding" not in t.seen.facts)
     done = sum(m.plan["weight"] for m in contract.milestones if m.verified)
     earned: int = contract.seen.facts["advance"] * done // 100
     return paid + back - earned

@@ -17,6 +17,7 @@ from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.payments.recovery_models import Recovery
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 
@@ -51,7 +52,8 @@ def _names_payment(firms: Collection[int], line: BankLine) -> bool:
 
 
 def paid_back(firms: Collection[int], posting_ids: Collection[int | None]) -> bool:
-    """Return whether any of the postings records an advance repaid by one of the contractors `firms`."""
+    """Return whether any of the postings records money repaid by one of the contractors `firms`."""
+    recovered = exists().where(Recovery.posting_id == Posting.id, Recovery.contract_id == Contract.id)
     replaced = exists().where(AdvanceOwed.contract_id == Contract.id, AdvanceOwed.returned_at == Posting.at)
     terminated = exists().where(
         Termination.project_id == Contract.project_id, Termination.reclaimed_at == Posting.at
@@ -61,6 +63,6 @@ def paid_back(firms: Collection[int], posting_ids: Collection[int | None]) -> bo
         .join(Contract, Contract.project_id == Posting.subject_id)
         .where(Posting.id.in_(posting_ids), Posting.act == "reclaim", Contract.contractor_id.in_(firms))
         .where(Posting.voucher_id.is_(None))  # a contributor's share is paid to the contributor
-        .where(replaced | (Contract.ended_at.is_(None) & terminated))
+        .where(recovered | replaced | (Contract.ended_at.is_(None) & terminated))
     )
     return db.session.scalar(query.limit(1)) is not None

@@ -13,6 +13,7 @@ from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.rules import payment_code
+from micro_projects.execution.bank.vouchers.recovery_queries import list_recovery_vouchers
 from micro_projects.execution.bank.vouchers.rules import Paid
 from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.contracts.models import Contract
@@ -30,7 +31,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
-    """Return the payments, reversals and repaid advances posted in [`since`, `until`) in and below an area, oldest
+    """Return the payments, reversals and repayments posted in [`since`, `until`) in and below an area, oldest
     first.
     """
     found: list[Any] = [*db.session.execute(*_posted(path, since, until))]
@@ -40,7 +41,8 @@ def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
         found += [one for one in both if since <= one[2] < until]
     found.sort(key=lambda row: row[2])
     codes = budget.of_payments([row[0].id for row in found], {row[3] for row in found}) if found else {}
-    return [_paid(row, codes) for row in found]
+    vouchers = [_paid(row, codes) for row in found] + list_recovery_vouchers(path, since, until)
+    return sorted(vouchers, key=lambda voucher: voucher.on)
 
 
 @built_once

@@ -29,7 +29,7 @@ class Paid:
     code: str
     """The bank reference, such as ``FT-LH-2026-003-P2``."""
     url: tuple[str, int]
-    """The project code and payment number."""
+    """The project code and payment number; for a recovery, the finding's code and 0."""
     on: date
     text: str
     firm: str

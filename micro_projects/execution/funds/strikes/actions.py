@@ -17,6 +17,7 @@ from micro_projects.execution.funds.rules import REASON_NEEDED
 from micro_projects.execution.funds.strikes import queries, rules
 from micro_projects.execution.funds.strikes.queries import Typed
 from micro_projects.execution.payments import advance_actions
+from micro_projects.execution.payments.recovery_queries import find_finding_code
 from micro_projects.execution.project.refusals import HAS_INTEREST
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -33,6 +34,7 @@ STRUCK = {
     "return": N_("%(code)s年度交还财政的%(amount)s（第%(number)d号分录）来自一笔记错的登记，一并冲销。"),
     "top_up": N_("%(code)s年度的追加拨款%(amount)s（第%(number)d号分录）记错了，已冲销。"),
 }
+RECOVERY_STRUCK = N_("项目%(code)s登记的追回款%(amount)s（第%(number)d号分录）记错了，已冲销。")
 TO_CONFIRM = N_("财务说%(code)s登记到账的%(amount)s记错了，提出冲销。请对照银行流水，确认或者退回。")
 NOBODY = N_("%(code)s登记到账的%(amount)s提出了冲销，但现在没有人可以确认：请管理员再登记一位区专员。")
 CONFIRMED = N_("%(code)s登记到账的%(amount)s已经冲销。确实到账的钱，请照凭据重新登记。")
@@ -50,7 +52,7 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     first = typed.first.posting
     repaid = (
         advance_actions.paid_back(first.subject_id, first.at, typed.amount)
-        if first.act == "reclaim"
+        if first.act == "reclaim" and not find_finding_code(first.id)
         else None
     )
     made = Strike(
@@ -118,7 +120,10 @@ def _post(by: Actor, made: Strike, typed: Typed, now: datetime) -> None:
             "reason": mark_user_text(made.reason),
             "struck": numbers,
         }
-        words = build_message(STRUCK[act], code=subject.code, amount=amount, number=numbers[0])
+        text = STRUCK[act]
+        if finding := find_finding_code(parts[0].posting.id):
+            text, facts["finding"] = RECOVERY_STRUCK, finding
+        words = build_message(text, code=subject.code, amount=amount, number=numbers[0])
         post(by, "strike", subject, moves, words, now, facts=facts)
 
 

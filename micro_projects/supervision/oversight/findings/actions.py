@@ -2,28 +2,40 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from collections.abc import Sequence
+from datetime import date, datetime
+from typing import Any
 
 from micro_projects.community.files.actions import Prepared, attach_file
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.actions import send_notification
-from micro_projects.community.people.queries import holders
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
+from micro_projects.execution.payments import recovery_queries
 from micro_projects.execution.project import page_queries
 from micro_projects.execution.project.asked_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
+from micro_projects.kernel.clock import midnight
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.supervision.oversight import notifications, queries, rules
-from micro_projects.supervision.oversight.findings import handing_over, review_queries
+from micro_projects.supervision.oversight.findings import (
+    addressees,
+    escalation_actions,
+    handing_over,
+    review_queries,
+)
 from micro_projects.supervision.oversight.findings import queries as finding_queries
+from micro_projects.supervision.oversight.findings import rules as finding_rules
+from micro_projects.supervision.oversight.findings.models import FindingAttachment
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.models import (
     Finding,
@@ -35,6 +47,7 @@ from micro_projects.supervision.oversight.models import (
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.supervision.oversight.visits.actions import require_serving
 from micro_projects.web.access import permit
+from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 RAISED = {
@@ -43,6 +56,7 @@ RAISED = {
     "affairs": N_("居务监督委员会对%(about)s提出发现事项%(finding)s，须在%(due)s前书面答复。"),
 }
 ANSWERED = N_("发现事项%(finding)s已作书面答复，提出人在%(due)s前复查。")
+PARTLY_ANSWERED = N_("发现事项%(finding)s已有一方（%(office)s）书面答复，其他各方须在%(due)s前答复。")
 TAKEN_OVER = N_("发现事项%(finding)s已作书面答复，提出人已经卸任，由%(holder)s在%(due)s前复查。")
 SENT_BACK = N_("发现事项%(finding)s复查没有通过，须在%(due)s前再次书面答复。")
 CLOSED = N_("发现事项%(finding)s已经了结。")
@@ -55,6 +69,8 @@ LATE = {
     ),
     "answered": N_("发现事项%(finding)s的答复逾期没有复查：应由提出人办理，%(due)s到期。"),
 }
+LATE_ADDRESSEES = N_("发现事项%(finding)s逾期，还有%(n)d方没有书面答复，%(due)s到期。")
+TO_FINANCE = N_("发现事项%(finding)s涉及%(amount)s；有款项退回时，请在它的页面登记。")
 LATE_TAKEN_OVER = N_("发现事项%(finding)s的答复逾期没有复查：应由%(holder)s办理，%(due)s到期。")
 
 
@@ -69,15 +85,21 @@ def raise_finding(
     photo: Prepared | None = None,
     alt: str = "",
     payment: int | None = None,
+    amount: Money | None = None,
+    office: str = finding_rules.ANY_HANDLER,
+    others: Sequence[str] = (),
+    deadline: date | None = None,
+    documents: Sequence[Prepared] = (),
 ) -> Finding:
     """Create, publish and return a finding about a subject, and notify those who must answer it.
 
     The actor must be the project's supervisor, an auditor or a supervisory committee member. `payment` is a payment
-    number.
+    number. The responsible `office` and each of the `others` answer separately.
     """
     permit(by, "finding.raise", about.place_id, about.path)
     raised_as = _as(by, about)
     require(text.strip(), rules.SAYS_NOTHING)
+    require(amount is None or amount > ZERO, NOTHING_TO_MOVE)
     if payment is not None:
         require(about.kind == "project", rules.NOTHING_THERE)
         page_queries.payment(about.id, payment)
@@ -85,7 +107,8 @@ def raise_finding(
     code = f"{about.code}-F{finding_queries.next_number(about.id)}"
     subject = journal.new_subject("finding", code, about.place_id, about.path, about.cycle_id)
     file = attach_file(by, photo, ref, about.place_id, about.path, alt, now) if photo else None
-    due = places.due_after(now, rules.ANSWER_DAYS[severity])
+    due = _compute_deadline(severity, deadline, now)
+    offices = " ".join(finding_rules.choose_addressees(office, others, about_payment=payment is not None))
     finding = Finding(
         id=subject.id,
         subject=subject,
@@ -103,24 +126,73 @@ def raise_finding(
         answers=0,
         due_at=due,
         overdue_at=None,
+        amount=amount,
+        deadline_at=due,
+        addressees=offices,
+        awaiting=offices,
         state=FINDING.start,
         state_since=now,
     )
     db.session.add(finding)
     db.session.flush()
+    _require_staffed(finding, [office, *others], now)
     journal.write_audit_entry(
         by, "finding.raise", ref, now, finding=code, severity=severity, raised_as=raised_as
     )
-    words = build_message(RAISED[raised_as], about=about.code, finding=code, due=due)
-    _disclose(finding, "finding.raised", words, now, text, severity=severity)
+    _announce(by, finding, documents, now)
+    return finding
+
+
+def _compute_deadline(severity: str, chosen: date | None, now: datetime) -> datetime:
+    """Return the end of the chosen day, or else the default deadline for the severity."""
+    if chosen is None:
+        return places.due_after(now, rules.ANSWER_DAYS[severity])
+    days = (chosen - now.astimezone(ZONE).date()).days
+    require(0 < days <= finding_rules.LONGEST_DEADLINE_DAYS, finding_rules.BAD_DEADLINE)
+    return midnight(chosen, ZONE, 1)
+
+
+def _require_staffed(finding: Finding, offices: Sequence[str], now: datetime) -> None:
+    """Raise `Refused` if nobody could answer for one of the named offices."""
+    for office in offices:
+        staffed = office == finding_rules.ANY_HANDLER or addressees.find_people(finding, [office], now)
+        require(staffed, finding_rules.VACANT_OFFICE, office=finding_rules.OFFICES[office])
+
+
+def _announce(by: Actor, finding: Finding, documents: Sequence[Prepared], now: datetime) -> None:
+    """Publish a new finding with its documents, and notify its addressees and, about money, finance."""
+    code, due, url = finding.code, finding.due_at, handing_over.url(finding)
+    facts = _attach_documents(by, finding, documents, now)
+    if finding.amount:
+        facts["fen"] = finding.amount.fen
+    facts |= {
+        "severity": finding.severity,
+        "responsible_office": finding.office,
+        "addressees": finding.offices,
+    }
+    message = build_message(RAISED[finding.raised_as], about=finding.about_code, finding=code, due=due)
+    _disclose(finding, "finding.raised", message, now, finding.text, **facts)
     oversight_hooks.finding_raised.emit(finding, by, now)
     send_notification(
-        _answerers(finding, now),
-        build_message(notifications.RAISED, finding=code, due=due),
-        handing_over.url(finding),
-        now,
+        _answerers(finding, now), build_message(notifications.RAISED, finding=code, due=due), url, now
     )
-    return finding
+    if finding.amount and finding.about_kind == "project" and "finance" not in finding.offices:
+        message = build_message(TO_FINANCE, finding=code, amount=finding.amount)
+        send_notification(addressees.find_people(finding, ["finance"], now), message, url, now)
+
+
+def _attach_documents(
+    by: Actor, finding: Finding, documents: Sequence[Prepared], now: datetime
+) -> dict[str, Any]:
+    """Attach documents to a new finding or its latest answer, and return the facts that publish their hashes."""
+    if not documents:
+        return {}
+    about = Subject(finding.about_kind, finding.about_id)
+    for number, document in enumerate(documents, len(finding_queries.list_attachments(finding.id)) + 1):
+        title = f"{finding.code} 附件{number}"  # zh only
+        file = attach_file(by, document, about, finding.place_id, finding.path, title, now)
+        db.session.add(FindingAttachment(file_id=file.id, finding_id=finding.id, answer=finding.answers))
+    return {"documents": [document.sha256.hex() for document in documents]}
 
 
 def _as(by: Actor, about: SubjectRow) -> str:
@@ -143,41 +215,66 @@ def answer(
     *,
     photo: Prepared | None = None,
     alt: str = "",
+    office: str = "",
+    documents: Sequence[Prepared] = (),
 ) -> None:
-    """Record and publish a written answer to a finding and notify its reviewers.
+    """Record and publish the answer of one addressee, by default the actor's own. The last one starts the review.
 
     Raises `Refused` if the actor raised it or is not responsible for its subject.
     """
     permit(by, "finding.answer", finding.place_id, finding.path)
     require(by.id != finding.raised_by, rules.OWN_FINDING)
-    require(_handles(by, finding), rules.NOT_YOUR_PROJECT)
+    roles = addressees.find_roles(by, finding)
+    require(roles, rules.NOT_YOUR_PROJECT)
     require(text.strip(), rules.SAYS_NOTHING)
     FINDING.target(finding.state, "answer")
+    allowed = addressees.list_answerable(by, finding)
+    office = office or next(iter(allowed), "")
+    require(office in allowed, finding_rules.NOT_AWAITED)
     _give_way(finding, now)
-    number, due = finding.answers + 1, places.due_after(now, rules.REVIEW_DAYS)
+    number = finding.answers + 1
     about = Subject(finding.about_kind, finding.about_id)
     file = attach_file(by, photo, about, finding.place_id, finding.path, alt, now) if photo else None
     db.session.add(
         FindingAnswer(
             finding_id=finding.id,
             number=number,
+            office=office,
+            by_superior=office not in {*roles, finding_rules.ANY_HANDLER},
             by_id=by.id,
             at=now,
             text=text,
             file_id=file.id if file else None,
         )
     )
-    apply_transition(finding, FINDING, "answer", by=by, at=now, number=number)
-    finding.answers, finding.due_at, finding.overdue_at = number, due, None
+    remaining = [other for other in finding.pending if other != office]
+    if remaining:
+        journal.write_audit_entry(by, "finding.answer_in_part", finding.ref, now, number=number)
+    else:
+        apply_transition(finding, FINDING, "answer", by=by, at=now, number=number)
+    finding.answers, finding.awaiting = number, " ".join(remaining or finding.offices)
+    facts = {"addressees": [office], **_attach_documents(by, finding, documents, now)}
+    if remaining:
+        label = build_message(finding_rules.OFFICES[office])
+        message = build_message(PARTLY_ANSWERED, finding=finding.code, office=label, due=finding.due_at)
+        _disclose(finding, "finding.answered", message, now, text, **facts)
+    else:
+        _start_review(by, finding, text, facts, now)
+
+
+def _start_review(by: Actor, finding: Finding, text: str, facts: dict[str, Any], now: datetime) -> None:
+    """Publish the last answer of a round and notify the reviewers."""
+    due = places.due_after(now, rules.REVIEW_DAYS)
+    finding.due_at, finding.overdue_at = due, None
     other = _taken_over(finding, now)
     words = build_message(TAKEN_OVER if other else ANSWERED, finding=finding.code, due=due, **other)
-    _disclose(finding, "finding.answered", words, now, text)
+    _disclose(finding, "finding.answered", words, now, text, **facts)
     told = build_message(
         notifications.TAKEN_OVER if other else notifications.ANSWERED, finding=finding.code, due=due
     )
     send_notification(review_queries.free(finding, now), told, handing_over.url(finding), now)
     handing_over.ask_for_another(finding, now)
-    if rules.hold_ends(number):
+    if rules.hold_ends(finding.rounds):
         _lift(by, finding, now)
 
 
@@ -199,18 +296,12 @@ def _taken_over(finding: Finding, now: datetime) -> dict[str, Sentence]:
     return {} if whose == "raiser" else {"holder": build_message(rules.REVIEWERS[whose])}
 
 
-def _handles(by: Actor, finding: Finding) -> bool:
-    """Return whether the actor is responsible for a finding's subject: staff of its area, or the project's
-    contractor.
-    """
-    if by.holds(frozenset({"worker", "officer", "moderator", "finance", "district"}), finding.path):
-        return True
-    return finding.about_kind == "project" and finding_queries.contracts_for(by.id, finding.about_id)
-
-
 def close(by: Actor, finding: Finding, text: str, now: datetime) -> None:
-    """Accept the answer to a finding, close it and lift any payment hold."""
+    """Accept the answer to a finding, close it and lift any payment hold. Unrecovered money needs a reason."""
     _review(by, finding, "close", text, now)
+    if finding.amount and not text.strip():
+        outstanding = finding.amount - recovery_queries.sum_for_finding(finding.id)
+        require(not outstanding, finding_rules.UNRECOVERED, amount=outstanding)
     _disclose(finding, "finding.closed", build_message(CLOSED, finding=finding.code), now, text)
 
 
@@ -218,7 +309,7 @@ def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     """Reject the answer to a finding with a reason and set a deadline for a new one."""
     require(text.strip(), rules.SAYS_NOTHING)
     _review(by, finding, "send_back", text, now)
-    due = finding.due_at = places.due_after(now, rules.ANSWER_DAYS[finding.severity])
+    due = finding.due_at = max(_compute_deadline(finding.severity, None, now), finding.deadline_at or now)
     words = build_message(SENT_BACK, finding=finding.code, due=due)
     _disclose(finding, "finding.sent_back", words, now, text)
     told = build_message(notifications.SENT_BACK, finding=finding.code, due=due)
@@ -229,6 +320,7 @@ def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     """Withdraw an unanswered finding that the actor raised, publishing the reason."""
     require(text.strip(), rules.SAYS_NOTHING)
     _review(by, finding, "drop", text, now)
+    require(not recovery_queries.sum_for_finding(finding.id), finding_rules.RECOVERED_ALREADY)
     _disclose(finding, "finding.dropped", build_message(DROPPED, finding=finding.code), now, text)
 
 
@@ -264,9 +356,7 @@ def may_review(by: Actor | None, finding: Finding, now: datetime) -> bool:
 
 def may_answer(by: Actor | None, finding: Finding) -> bool:
     """Return whether the finding awaits an answer and the actor may give it."""
-    if by is None or by.person_id is None or by.person_id == finding.raised_by:
-        return False
-    return finding.state == "raised" and _handles(by, finding)
+    return bool(addressees.list_answerable(by, finding))
 
 
 def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
@@ -279,7 +369,7 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
     require_serving(by, db.session.get_one(Project, finding.about_id))
     require(finding.state != "closed", rules.NOT_OPEN)
     require(finding_queries.hold_of(finding.id) is None, rules.ALREADY_HELD)
-    require(not rules.hold_ends(finding.answers), rules.HELD_ENOUGH)
+    require(not rules.hold_ends(finding.rounds), rules.HELD_ENOUGH)
     require(finding_queries.holds_of(by.id, finding.about_id) < rules.HOLDS_EACH, rules.HELD_TWICE)
     require(not finding.unreviewed, rules.REVIEW_FIRST)
     db.session.add(
@@ -319,23 +409,27 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
     words = build_message(
         LATE_TAKEN_OVER if other else LATE[finding.state], finding=finding.code, due=finding.due_at, **other
     )
-    _disclose(finding, "finding.overdue", words, now)
+    facts: dict[str, Any] = {}
+    if finding.pending and finding.pending != [finding_rules.ANY_HANDLER]:
+        words = build_message(
+            LATE_ADDRESSEES, finding=finding.code, n=len(finding.pending), due=finding.due_at
+        )
+        facts["addressees"] = finding.pending
+    _disclose(finding, "finding.overdue", words, now, **facts)
+    escalation_actions.start_escalation(finding, now)
     if finding.state == "answered":
         _lift(by, finding, now)
         handing_over.ask_for_another(finding, now)
 
 
 def _answerers(finding: Finding, now: datetime) -> set[int]:
-    """Return the ids of those who should answer a finding: area staff, the contractor and, for a payment, finance."""
-    offices = ("worker", "officer") if finding.payment is None else ("worker", "officer", "finance")
-    people = {h.person_id for h in holders(finding.path, now, offices)}
-    if finding.about_kind == "project":
-        people.add(finding_queries.contractor_person(finding.about_id) or 0)
-    return people - {0, finding.raised_by}
+    """Return the ids of the people behind all of a finding's addressees."""
+    finance = ["finance"] if finding.payment else []  # not stored as an addressee by earlier releases
+    return addressees.find_people(finding, [*finding.offices, *finance], now)
 
 
 def _disclose(
-    finding: Finding, kind: str, words: Sentence, now: datetime, text: str = "", **facts: str
+    finding: Finding, kind: str, words: Sentence, now: datetime, text: str = "", **facts: Any
 ) -> None:
     """Append a public log entry about the finding's subject, attaching any `text` as a separate part."""
     disclose(

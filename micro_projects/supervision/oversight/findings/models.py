@@ -2,13 +2,15 @@
 
 from datetime import datetime
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index
+from sqlalchemy import CheckConstraint, ForeignKey, Index, false
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
+from micro_projects.kernel.money import Money
+from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.rules import HOLDS_EACH
 
@@ -48,6 +50,36 @@ class Finding(IsSubject, HasState, Base):
     """The deadline for the pending answer or review; None once closed."""
     overdue_at: Mapped[datetime | None]
     """When it was published as overdue."""
+    escalate_at: Mapped[datetime | None]
+    """When the district is next notified, while it is overdue."""
+    amount: Mapped[Money | None]
+    """The money involved (涉及金额)."""
+    deadline_at: Mapped[datetime | None]
+    """The deadline set when it was raised. Earlier releases did not store it."""
+    addressees: Mapped[str] = mapped_column(server_default=ANY_HANDLER)
+    """The offices that each answer, separated by spaces."""
+    awaiting: Mapped[str] = mapped_column(server_default=ANY_HANDLER)
+    """Those of them that have not answered in this round; all of them between rounds."""
+
+    @property
+    def offices(self) -> list[str]:
+        """The addressees."""
+        return self.addressees.split()
+
+    @property
+    def office(self) -> str:
+        """The addressee responsible for rectification."""
+        return self.offices[0]
+
+    @property
+    def pending(self) -> list[str]:
+        """The addressees whose answer is due."""
+        return self.awaiting.split() if self.state == "raised" else []
+
+    @property
+    def rounds(self) -> int:
+        """How many times all addressees have answered."""
+        return self.answers // len(self.offices)
 
     @property
     def dropped(self) -> bool:
@@ -71,6 +103,21 @@ class FindingAnswer(Base):
     at: Mapped[datetime]
     text: Mapped[str]
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
+    office: Mapped[str] = mapped_column(server_default=ANY_HANDLER)
+    """The addressee for which it was given."""
+    by_superior: Mapped[bool] = mapped_column(server_default=false())
+    """Whether an officer gave it because the addressee missed the deadline."""
+
+
+class FindingAttachment(Base):
+    """A document attached to a finding or to one of its answers."""
+
+    __tablename__ = "finding_attachment"
+
+    file_id: Mapped[int] = mapped_column(ForeignKey("file.id"), primary_key=True)
+    finding_id: Mapped[int] = mapped_column(ForeignKey("finding.id"), index=True)
+    answer: Mapped[int]
+    """The answer's number, or 0 for the finding itself."""
 
 
 class FindingReview(Base):
@@ -101,7 +148,7 @@ class PaymentHold(Base):
 enforce_transitions("finding", FINDING)
 for table in ("finding", "payment_hold"):
     never_deleted(table)
-for table in ("finding_answer", "finding_review"):
+for table in ("finding_answer", "finding_review", "finding_attachment"):
     append_only(table)
 add_check_trigger(
     "finding_fixed",
@@ -110,6 +157,15 @@ add_check_trigger(
     sqlite_if=(
         "NEW.text <> OLD.text OR NEW.severity <> OLD.severity OR NEW.about_id <> OLD.about_id "
         "OR NEW.raised_by <> OLD.raised_by OR NEW.raised_at <> OLD.raised_at OR NEW.answers < OLD.answers"
+    ),
+)
+add_check_trigger(
+    "finding_terms_fixed",
+    "finding",
+    when="UPDATE",
+    sqlite_if=(
+        "COALESCE(NEW.amount, 0) <> COALESCE(OLD.amount, 0) OR NEW.addressees <> OLD.addressees "
+        "OR COALESCE(NEW.deadline_at, NEW.raised_at) <> COALESCE(OLD.deadline_at, OLD.raised_at)"
     ),
 )
 # The person who raised a finding cannot answer it.

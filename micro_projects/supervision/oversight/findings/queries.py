@@ -6,9 +6,20 @@ from collections.abc import Callable, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, ScalarSelect, Select, SQLColumnExpression, func, select
+from sqlalchemy import (
+    ColumnElement,
+    Executable,
+    Row,
+    ScalarSelect,
+    Select,
+    SQLColumnExpression,
+    func,
+    select,
+    tuple_,
+)
 from sqlalchemy.orm import undefer
 
+from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.community.people.models import Person
@@ -19,6 +30,7 @@ from micro_projects.execution.firms.models import Contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.supervision.oversight import rules
+from micro_projects.supervision.oversight.findings.models import FindingAttachment
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.models import Finding, FindingAnswer, FindingReview, PaymentHold
 
@@ -89,11 +101,11 @@ def last_chances(findings: Sequence[Finding]) -> dict[int, datetime]:
     """Return, by finding id, when its second answer was rejected, after which the contractor's rectification period
     no longer restarts. Other findings are omitted.
     """
-    ids = [one.id for one in findings if one.answers >= rules.MEND_ANEW]
+    keys = [(one.id, rules.MEND_ANEW * len(one.offices)) for one in findings if one.rounds >= rules.MEND_ANEW]
     query = select(FindingReview.finding_id, FindingReview.at).where(
-        FindingReview.finding_id.in_(ids), FindingReview.number == rules.MEND_ANEW, ~FindingReview.settled
+        tuple_(FindingReview.finding_id, FindingReview.number).in_(keys), ~FindingReview.settled
     )
-    return {row[0]: row[1] for row in db.session.execute(query)} if ids else {}
+    return {row[0]: row[1] for row in db.session.execute(query)} if keys else {}
 
 
 def count_about(
@@ -148,8 +160,7 @@ class Word(NamedTuple):
 
 def words(finding_id: int) -> list[Word]:
     """Return a finding's answers and reviews, oldest first, with redaction applied."""
-    answers = db.session.execute(*_written(finding_id, model=FindingAnswer))
-    reviews = db.session.execute(*_written(finding_id, model=FindingReview))
+    answers, reviews = list_answers(finding_id), list_reviews(finding_id)
     said = [Word(a.at, name, a.by_id, text, a.file_id, None) for a, name, text in answers]
     said += [Word(r.at, name, r.by_id, text, None, r.settled) for r, name, text in reviews]
     return sorted(said, key=lambda word: word.at)
@@ -165,6 +176,22 @@ def _written(finding_id: int, *, model: Any) -> Select[Any, str, str]:
         .join(Person, Person.id == model.by_id)
         .where(model.finding_id == finding_id)
     )
+
+
+def list_answers(finding_id: int) -> Sequence[Row[FindingAnswer, str, str]]:
+    """Return a finding's answers, each with its author's name and redacted text."""
+    return db.session.execute(*_written(finding_id, model=FindingAnswer)).all()
+
+
+def list_reviews(finding_id: int) -> Sequence[Row[FindingReview, str, str]]:
+    """Return a finding's reviews, each with its author's name and redacted text."""
+    return db.session.execute(*_written(finding_id, model=FindingReview)).all()
+
+
+def list_attachments(finding_id: int) -> Sequence[Row[int, File]]:
+    """Return (answer number or 0, file) for a finding's documents, oldest first."""
+    query = select(FindingAttachment.answer, File).join_from(FindingAttachment, File).order_by(File.id)
+    return db.session.execute(query.where(FindingAttachment.finding_id == finding_id)).all()
 
 
 def hold_of(finding_id: int) -> PaymentHold | None:
@@ -208,6 +235,16 @@ def select_overdue(now: Moment) -> Select[Finding]:
         Finding.overdue_at.is_(None),
     )
     return query.order_by(Finding.due_at, Finding.id)
+
+
+def select_to_escalate(now: Moment) -> Select[Finding]:
+    """Select the overdue findings whose escalation is due. One left overdue by an earlier release is due at once."""
+    query = select(Finding).where(
+        Finding.state.in_(sorted(FINDING.states - {"closed"})),
+        Finding.overdue_at.is_not(None),
+        Finding.escalate_at.is_(None) | (Finding.escalate_at <= now),
+    )
+    return query.order_by(Finding.id)
 
 
 def contracts_for(person_id: int, project_id: int) -> bool:

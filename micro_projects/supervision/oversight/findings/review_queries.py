@@ -19,7 +19,7 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.project.asked_queries import has_interest, list_recused_people
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.supervision.oversight.models import Finding, FindingAnswer, Supervisor
+from micro_projects.supervision.oversight.models import Finding, FindingAnswer, FindingReview, Supervisor
 from micro_projects.supervision.oversight.rules import RAISED_AS, TAKE_OVER
 from micro_projects.web.formatting import ZONE
 
@@ -104,8 +104,8 @@ def _is_in(office: str, today: date, person_id: Any) -> ColumnElement[bool]:
 
 
 def _in(office: str, today: date) -> Select[int]:
-    """Build the query for people who hold role `office` for the outer finding, excluding the author of its latest
-    answer.
+    """Build the query for people who hold role `office` for the outer finding, excluding the authors of its latest
+    answers.
     """
     if office == "supervisor":
         query = select(Supervisor.person_id).where(
@@ -120,9 +120,12 @@ def _in(office: str, today: date) -> Select[int]:
     if office == "auditor":
         own = and_(Finding.raised_as == office, Finding.raised_by == RoleHolding.person_id)
         query = query.where(or_(own, ~_handles(today)))
+    reviewed = exists().where(
+        FindingReview.finding_id == FindingAnswer.finding_id, FindingReview.number >= FindingAnswer.number
+    )
     wrote = exists().where(
         FindingAnswer.finding_id == Finding.id,
-        FindingAnswer.number == Finding.answers,
+        or_(FindingAnswer.number == Finding.answers, ~reviewed.correlate_except(FindingReview)),
         FindingAnswer.by_id == query.selected_columns[0],
     )
     return query.where(~wrote.correlate_except(FindingAnswer)).correlate(Finding, SubjectRow)

@@ -7,29 +7,45 @@ from datetime import datetime
 from typing import Any
 
 from flask import redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.queries import by_ids
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.people.queries import names
 from micro_projects.community.places import queries as places
+from micro_projects.execution.payments import recovery_queries
+from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Described
 from micro_projects.supervision.oversight import forms, queries, rules
 from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.supervision.oversight.blueprint import bp
-from micro_projects.supervision.oversight.findings import actions, review_queries
+from micro_projects.supervision.oversight.findings import (
+    actions,
+    addressees,
+    recovery_actions,
+    review_queries,
+)
 from micro_projects.supervision.oversight.findings import queries as findings
+from micro_projects.supervision.oversight.findings.rules import OFFICES
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.web import paging
-from micro_projects.web.access import allow, permit
+from micro_projects.web.access import allow, may, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
+
+
+@bp.app_template_filter()
+def name_addressees(offices: list[str]) -> str:
+    """Return the labels of a finding's addressees in the reader's language."""
+    return str(_("；")).join(_(OFFICES[office]) for office in offices)
 
 
 @bp.get("/findings/new/<kind>/<code>")
@@ -68,6 +84,7 @@ def _raise_page(about: SubjectRow, form: forms.Raise, refused: Refused | None = 
         about=about,
         described=_described(about.kind, about.id, about.code),
         form=form,
+        is_supervisor=not rules.office_of(get_actor(), about.path),
         extra=format_refusal_lines(refused),
     )
 
@@ -103,6 +120,11 @@ def _raise(about: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
         photo=form.photo.prepared,
         alt=form.alt.data or "",
         payment=parse_integer(request.args.get("payment", "")),
+        amount=form.amount.data,
+        office=form.office.data,
+        others=form.others.data or (),
+        deadline=form.deadline.data,
+        documents=form.list_documents(),
     )
     if "hold" in form and form.hold.data:
         actions.hold_payments(get_actor(), made, at)
@@ -122,24 +144,32 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
     `form` and `refused` redisplay a failed submission.
     """
     who = get_actor_or_none()
-    said = findings.words(one.id)
-    record_version(one.answers)
+    answers = findings.list_answers(one.id) if one.answers else []
+    reviews = findings.list_reviews(one.id) if one.answers or one.dropped else []
+    recoveries = recovery_queries.list_recoveries(one.id)
+    recovered = Money.sum(amount for amount, _posting, stands in recoveries if stands)
+    record_version(one.rounds)
     review = one.state != "closed" and actions.may_review(who, one, now())
     own = who is not None and who.id == one.raised_by
     serves = who is not None and one.about_kind == "project" and queries.may_supervise(one.about_id, who.id)
-    holds = serves and one.state != "closed" and not (one.unreviewed or rules.hold_ends(one.answers))
+    holds = serves and one.state != "closed" and not (one.unreviewed or rules.hold_ends(one.rounds))
     return render_template(
         "supervision/oversight/finding.html",
         finding=one,
         described=_described(one.about_kind, one.about_id, one.about_code),
         by=names([one.raised_by]).get(one.raised_by, ""),
-        said=said,
-        files=by_ids([one.file_id, *(word.file_id for word in said)]),
-        hold=findings.hold_of(one.id),
-        answer_form=_own(form, forms.Answer) if actions.may_answer(who, one) else None,
+        history=sorted([*answers, *reviews], key=lambda row: row[0].number),
+        attachments=findings.list_attachments(one.id),
+        recoveries=recoveries,
+        recovered=recovered,
+        recovery_form=_build_recovery_form(one, recovered, form),
+        recovery_failed=isinstance(form, forms.RecoveryForm),
+        files=by_ids([one.file_id, *(row[0].file_id for row in answers)]),
+        hold=findings.hold_of(one.id) if one.state != "closed" else None,
+        answer_form=_build_answer_form(one, form),
         review_form=_own(form, forms.Review) if review and one.state == "answered" else None,
         drop_form=_own(form, forms.Drop)
-        if review and own and one.state == "raised" and not one.answers
+        if review and own and one.state == "raised" and not (one.answers or recovered)
         else None,
         may_hold=holds and _has_hold_left(one.about_id),
         reviewer=review_queries.turn(one, now()) if one.state == "answered" else "",
@@ -149,6 +179,27 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
         states=FINDING_STATES,
         tones=FINDING_TONES,
     )
+
+
+def _build_answer_form(one: Finding, submitted: Any) -> forms.Answer | None:
+    """Return the answer form with the addressees for which the user may answer, if there are any."""
+    offices = addressees.list_answerable(get_actor_or_none(), one)
+    if not offices:
+        return None
+    form: forms.Answer = _own(submitted, forms.Answer)
+    form.office.choices = [SelectChoice(office, _(OFFICES[office])) for office in offices]
+    return form
+
+
+def _build_recovery_form(one: Finding, recovered: Money, submitted: Any) -> forms.RecoveryForm | None:
+    """Return the recovery form, latest contractor first, if the user may book money on the finding."""
+    allowed = may(get_actor_or_none(), "finding.record_recovery", one.place_id, one.path)
+    if not allowed or one.dropped or one.amount == recovered:
+        return None
+    payers = recovery_queries.list_payers(one.about_id)
+    form: forms.RecoveryForm = _own(submitted, forms.RecoveryForm)
+    form.contract.choices = [SelectChoice(str(number), name) for number, name in enumerate(payers, 1)][::-1]
+    return form if payers else None
 
 
 def _own(typed: Any, kind: type[Any]) -> Any:
@@ -163,10 +214,17 @@ def answer(code: str) -> Any:
     form = forms.Answer()
 
     def write(one: Finding, at: datetime) -> None:
-        """Record the answer, unless another was added since the form was shown."""
-        require_unchanged(one.answers)
+        """Record the answer, unless a round of answers ended since the form was shown."""
+        require_unchanged(one.rounds)
         actions.answer(
-            get_actor(), one, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or ""
+            get_actor(),
+            one,
+            form.text.data,
+            at,
+            photo=form.photo.prepared,
+            alt=form.alt.data or "",
+            office=form.office.data or "",
+            documents=form.list_documents(),
         )
 
     return _written(code, form, write)
@@ -180,11 +238,25 @@ def review(code: str) -> Any:
 
     def write(one: Finding, at: datetime) -> None:
         """Close the finding or send it back, unless another answer was added since the form was shown."""
-        require_unchanged(one.answers)
+        require_unchanged(one.rounds)
         done = actions.close if form.outcome.data == "close" else actions.send_back
         done(get_actor(), one, form.text.data or "", at)
 
     return _written(code, form, write)
+
+
+@bp.post("/findings/<code>/recovery")
+@allow("finding.record_recovery")
+def record_recovery(code: str) -> Any:
+    """Book money that came back because of a finding."""
+    form = forms.RecoveryForm()
+    return _written(
+        code,
+        form,
+        lambda one, at: recovery_actions.record_recovery(
+            get_actor(), one, form.contract.data, form.amount.data, form.reference.data, at
+        ),
+    )
 
 
 @bp.post("/findings/<code>/drop")

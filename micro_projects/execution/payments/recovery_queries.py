@@ -1,0 +1,85 @@
+"""Queries for money recovered on findings."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from sqlalchemy import Row, Select, func, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.execution.contracts.models import Contract
+from micro_projects.execution.firms.models import Contractor
+from micro_projects.execution.funds.models import LedgerAccount, Posting
+from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
+from micro_projects.execution.payments.advance_actions import unearned
+from micro_projects.execution.payments.models import PaymentRequest
+from micro_projects.execution.payments.recovery_models import Recovery
+from micro_projects.execution.project import queries as projects
+from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
+
+
+def select_recovered() -> Select[Money]:
+    """Select the total of the recoveries that were not reversed; NULL if there are none."""
+    return select(func.sum(Recovery.amount)).join_from(Recovery, Posting).where(is_not_reversed())
+
+
+def sum_for_finding(finding_id: int) -> Money:
+    """Return the money recovered on a finding."""
+    return db.session.scalar(select_recovered().where(Recovery.finding_id == finding_id)) or ZERO
+
+
+def sum_for_contract(contract_id: int) -> Money:
+    """Return the money recovered under a contract, on all findings."""
+    return db.session.scalar(select_recovered().where(Recovery.contract_id == contract_id)) or ZERO
+
+
+def is_recorded(contract_id: int, amount: Money, reference: str) -> bool:
+    """Return whether this bank receipt is already booked under the contract."""
+    query = select_recovered().where(
+        Recovery.contract_id == contract_id, Recovery.amount == amount, Recovery.reference == reference
+    )
+    return bool(db.session.scalar(query))
+
+
+def compute_recoverable(contract: Contract) -> Money:
+    """Return how much more can be recovered under a contract.
+
+    The unearned advance is left out: it is owed in full if the contract ends early, and must not come back twice.
+    """
+    released = select(PaymentRequest).where(
+        PaymentRequest.contract_id == contract.id,
+        PaymentRequest.state == "released",
+        PaymentRequest.mending_id.is_(None),
+    )
+    paid = Money.sum(request.amount - request.withheld for request in db.session.scalars(released))
+    if contract.id == projects.contracts(contract.project_id)[0].id:
+        before_import = (
+            select(Posting.amount)
+            .join(LedgerAccount, LedgerAccount.id == Posting.debit_id)
+            .where(
+                Posting.subject_id == contract.project_id,
+                Posting.act == "opening",
+                LedgerAccount.kind == "paid",
+            )
+        )
+        paid += Money.sum(db.session.scalars(before_import))
+    return max(paid - unearned(contract) - sum_for_contract(contract.id), ZERO)
+
+
+def list_recoveries(finding_id: int) -> Sequence[Row[Money, Posting, bool]]:
+    """Return (amount, first posting, whether it stands) for a finding's recoveries, oldest first."""
+    query = select(Recovery.amount, Posting, is_not_reversed().label("stands")).join_from(Recovery, Posting)
+    return db.session.execute(query.where(Recovery.finding_id == finding_id).order_by(Posting.id)).all()
+
+
+def list_payers(project_id: int) -> Sequence[str]:
+    """Return the contractor's name for each of a project's contracts, in order of signing."""
+    query = select(Contractor.name).join(Contract, Contract.contractor_id == Contractor.id)
+    return db.session.scalars(query.where(Contract.project_id == project_id).order_by(Contract.id)).all()
+
+
+def find_finding_code(posting_id: int) -> str | None:
+    """Return the code of the finding whose recovery starts at this posting, if any."""
+    query = select(SubjectRow.code).join(Recovery, Recovery.finding_id == SubjectRow.id)
+    return db.session.scalar(query.where(Recovery.posting_id == posting_id))

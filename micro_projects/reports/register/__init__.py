@@ -1,0 +1,1 @@
+"""The register of findings and their rectification (整改台账)."""

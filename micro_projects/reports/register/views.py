@@ -1,0 +1,85 @@
+"""The register of findings. It covers all years by default, so that an old open finding stays in sight."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from flask import Response, current_app, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
+from micro_projects.kernel.refusal import N_, require
+from micro_projects.reports import rules
+from micro_projects.reports.blueprint import bp
+from micro_projects.reports.export_views import send_export
+from micro_projects.reports.register import export, queries
+from micro_projects.reports.scope import load_years
+from micro_projects.reports.spreadsheet import write_workbook
+from micro_projects.reports.views import PAGE_SIZE, find_own_area
+from micro_projects.supervision.oversight.findings.rules import OFFICES
+from micro_projects.web import paging
+from micro_projects.web.access import allow
+from micro_projects.web.context import now
+from micro_projects.web.converters import parse_integer
+from micro_projects.web.formatting import get_place_name
+
+STATUSES = {"": N_("全部"), "open": N_("未了结"), "overdue": N_("已逾期"), "closed": N_("已了结")}
+
+
+@bp.get("/reports/findings")
+@allow("reports.read")
+def open_register() -> Any:
+    """Redirect to the register of the user's area."""
+    return redirect(url_for("reports.show_register", place=find_own_area().code))
+
+
+@bp.get("/reports/<place>/findings")
+@allow("reports.read")
+def show_register(place: str) -> str:
+    """Show an area's findings, the most overdue first."""
+    area, at, start = places.place(place), now(), paging.after_id()
+    year, status = _read_filters()
+    condition = queries.build_condition(area, year, status, at)
+    return render_template(
+        "reports/register.html",
+        title=_build_title(area, year, status),
+        here={"place": place, "year": year, "status": status or None},
+        years=load_years(area),
+        statuses=STATUSES,
+        entries=queries.list_entries(condition, start, PAGE_SIZE),
+        totals=queries.load_totals(condition, at),
+        start=start,
+        offices=OFFICES,
+        export=export,
+        now=at,
+    )
+
+
+@bp.get("/reports/<place>/findings.xlsx")
+@allow("reports.read")
+def export_register(place: str) -> Response:
+    """Send every page of the register, with the same filters."""
+    area, at, base_url = places.place(place), now(), current_app.extensions["settings"].base_url
+    year, status = _read_filters()
+    title, condition = _build_title(area, year, status), queries.build_condition(area, year, status, at)
+
+    def write_register() -> bytes:
+        """Return the workbook."""
+        entries, totals = queries.list_entries(condition), queries.load_totals(condition, at)
+        return write_workbook([export.build_sheet(title, entries, totals, base_url, at)])
+
+    return send_export(f"{place}-findings.xlsx", write_register)
+
+
+def _read_filters() -> tuple[int | None, str]:
+    """Return the year and status in the query string. Raises `Refused` (404) for impossible ones."""
+    year, status = parse_integer(request.args.get("year", "")), request.args.get("status", "")
+    require(status in STATUSES and (year is None or year in rules.YEARS), rules.NO_REPORT)
+    return year, status
+
+
+def _build_title(area: Place, year: int | None, status: str) -> str:
+    """Return a title that names the filters, so that a printed extract is not taken for the whole."""
+    parts = [_("整改台账"), get_place_name(area), year, status and _(STATUSES[status])]
+    return " · ".join(str(part) for part in parts if part)

@@ -1,0 +1,43 @@
+"""Escalation of overdue findings: to the sub-district at once, then repeatedly to the district."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from micro_projects.community.journal import actions as journal
+from micro_projects.community.letters.actions import send_notification
+from micro_projects.community.places import queries as places
+from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.refusal import N_
+from micro_projects.supervision.oversight.findings import addressees, handing_over, review_queries, rules
+from micro_projects.supervision.oversight.findings.models import Finding
+from micro_projects.web.access import permit
+from micro_projects.web.i18n.messages import build_message
+
+TO_SUBDISTRICT = N_("发现事项%(finding)s已经逾期%(n)d天，已提请街道督办。")
+TO_DISTRICT = N_("发现事项%(finding)s已经逾期%(n)d天，已提请区里督办。")
+
+
+def start_escalation(finding: Finding, now: datetime) -> None:
+    """Notify the sub-district of a finding that has just become overdue."""
+    finding.escalate_at = places.due_after(now, rules.ESCALATION_DAYS)
+    _notify(finding, TO_SUBDISTRICT, ["officer"], now)
+
+
+def escalate_finding(by: Actor, finding: Finding, now: datetime) -> None:
+    """Notify the district of a finding that is still overdue, and schedule the next reminder."""
+    permit(by, "finding.escalate", finding.place_id, finding.path)
+    finding.escalate_at = places.due_after(now, rules.REMINDER_DAYS)
+    journal.write_audit_entry(by, "finding.escalate", finding.ref, now, state=finding.state)
+    _notify(finding, TO_DISTRICT, rules.SUPERIORS, now)
+
+
+def _notify(finding: Finding, text: str, superiors: Sequence[str], now: datetime) -> None:
+    """Notify the superiors, the addressees who have not answered and the reviewers."""
+    people = addressees.find_people(finding, [*superiors, *finding.pending], now)
+    assert finding.due_at is not None
+    message = build_message(text, finding=finding.code, n=(now - finding.due_at).days + 1)
+    send_notification(
+        people | review_queries.free(finding, now), message, handing_over.url(finding), now, at_once=True
+    )

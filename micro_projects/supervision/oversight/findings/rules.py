@@ -1,0 +1,81 @@
+"""Who answers a finding, when it escalates, and the errors of rectification."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from collections.abc import Set as AbstractSet
+
+from micro_projects.kernel.refusal import N_, Refusal
+
+ANY_HANDLER = "any"
+"""The addressee if no office is named: whoever handles the subject may answer."""
+OFFICES = {
+    ANY_HANDLER: N_("社区工作者、承接单位或街道专员"),
+    "worker": N_("社区工作者"),
+    "officer": N_("街道专员"),
+    "finance": N_("财务"),
+    "contractor": N_("承接单位"),
+    "moderator": N_("议事会召集人"),
+    "district": N_("区专员"),
+}
+"""The possible addressees. No key may contain another, because queries search `Finding.awaiting` as text."""
+HANDLERS = ("worker", "officer", "contractor")
+"""The roles that get the task for `ANY_HANDLER`."""
+SUPERIORS = ("officer", "district")
+"""The roles that chase an overdue finding, and may then answer for a silent addressee."""
+ESCALATION_DAYS = 5
+"""The working days from publishing a finding as overdue to notifying the district."""
+REMINDER_DAYS = 10
+"""The working days between further reminders."""
+LONGEST_DEADLINE_DAYS = 366
+
+BAD_DEADLINE = Refusal("bad_deadline", N_("整改期限要在明天到一年以内。"), N_("请核对日期。"), 422)
+VACANT_OFFICE = Refusal(
+    "vacant_office", N_("现在没有人可以代表“%(office)s”答复。"), N_("请改选其他责任方。"), 422
+)
+NOT_AWAITED = Refusal(
+    "answer_not_awaited",
+    N_("您这一方已经答复，或者不需要答复。"),
+    N_("发现事项的页面列出了还在等哪一方。"),
+)
+UNRECOVERED = Refusal(
+    "amount_unrecovered", N_("涉及金额中还有%(amount)s没有追回。"), N_("仍要了结的，请写明理由。"), 422
+)
+RECOVERED_ALREADY = Refusal(
+    "recovered_already", N_("这条发现事项已经追回了款项，不能撤回。"), N_("没有问题了的，请在复查时了结。")
+)
+NOT_RECOVERABLE = Refusal(
+    "not_recoverable",
+    N_("这条发现事项已经撤回，或者没有对应的合同，不能登记追回款。"),
+    N_("请在对付款项目提出的发现事项上登记。"),
+)
+ABOVE_FINDING = Refusal(
+    "above_finding", N_("这条发现事项只剩%(amount)s没有追回。"), N_("请照银行回单核对金额。"), 422
+)
+ABOVE_PAID = Refusal(
+    "above_paid",
+    N_("这份合同最多还能追回%(amount)s。"),
+    N_("请核对金额和退款单位。还没有对应工作量的预付款，通过冲回付款、更换承接单位或终止项目收回。"),
+    422,
+)
+NO_RECEIPT = Refusal("no_receipt_number", N_("银行回单号要有字母或数字。"), N_("请照银行回单填写。"), 422)
+RECEIPT_RECORDED = Refusal(
+    "receipt_recorded", N_("这张银行回单已经登记过。"), N_("请核对回单号；记错了的，先冲销原来的分录。")
+)
+
+
+def choose_addressees(office: str, others: Sequence[str], *, about_payment: bool) -> list[str]:
+    """Return a new finding's addressees, the responsible office first. Finance always answers about a payment."""
+    return list(dict.fromkeys([office, *others, *(["finance"] if about_payment else [])]))
+
+
+def list_answerable(
+    roles: AbstractSet[str], addressees: Sequence[str], pending: Sequence[str], *, overdue: bool
+) -> list[str]:
+    """Return the pending addressees for which a person with `roles` may answer, their own first."""
+    own = [office for office in pending if office in roles]
+    if ANY_HANDLER in pending and roles - set(addressees):
+        own.append(ANY_HANDLER)
+    if overdue and not roles.isdisjoint(SUPERIORS):
+        return list(dict.fromkeys([*own, *pending]))
+    return own

@@ -1,0 +1,108 @@
+"""Money recovered on a finding reaches the ledger, the bank reconciliation, the vouchers and the bundle."""
+
+from datetime import timedelta
+
+import pytest
+from execution.bank.test_repayments import bring, expected
+from execution.funds.test_pledges import agreed, arrived
+from execution.funds.test_strikes import struck
+from execution.projects.test_advance_back import verifies
+
+from makers.bank import name
+from makers.project_pages import ProjectPages
+from makers.visits import Visits
+from micro_projects.execution.bank.vouchers import queries as vouchers
+from micro_projects.execution.funds import queries as ledger
+from micro_projects.execution.payments import reversal_actions
+from micro_projects.execution.project import queries as projects
+from micro_projects.extensions import db
+from micro_projects.kernel.money import ZERO, Money
+from micro_projects.kernel.refusal import Refused
+from micro_projects.web.transactions import begin_write
+from support.examined import findings
+from support.kept import kept
+
+pytestmark = [pytest.mark.founded, pytest.mark.integration]
+
+
+@kept
+def pay_part(bank):
+    """Pay ¥7,000, of which ¥2,800 is an unearned advance. A tenth of the project's money is a contributor's."""
+    bank.born().registered()
+    arrived(bank, agreed(bank, 2_000, "莲花药店"), 2_000)
+    bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
+    return bank.paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1).with_account()
+
+
+def raise_finding(bank, amount):
+    visits, form = Visits(bank.app, bank.clock), f"/findings/new/project/{bank.code}?payment=2"
+    return visits, visits.sends("auditor", form, severity="serious", text="多计工程量", amount=amount)
+
+
+def get_paid(bank):
+    db.session.rollback()
+    return ledger.balance(bank.project.id, "paid")
+
+
+def test_the_contractors_answer_leaves_finances_task(bank):
+    visits, url = raise_finding(pay_part(bank), "")
+    visits.presses("contractor1", url, "/answer", text="同意退回")
+    assert f'href="{url}"' in visits.opens("finance", "/desk").html
+    assert f'href="{url}"' not in visits.opens("contractor1", "/desk").html
+
+
+@pytest.mark.each_database
+def test_instalments_are_booked_reconciled_and_reversible(bank, tmp_path):
+    visits, url = raise_finding(pay_part(bank), "1500")
+    paid = get_paid(bank)
+    visits.presses("finance", url, "/recovery", amount="1000", reference="HD-1")
+    for amount, reference, status in (("1000", "hd 1", 409), ("500.01", "HD-2", 422), ("1", "--", 422)):
+        visits.presses("finance", url, "/recovery", status, amount=amount, reference=reference)
+    visits.sends("worker1", f"{url}/recovery", 403, contract=1, amount="1", reference="HD-2")
+    visits.sends("finance", f"{url}/recovery", 409, contract=2, amount="1", reference="HD-2")
+    visits.sends("auditor", f"{url}/drop", 409, text="提错了")
+    assert (
+        "登记追回款" not in visits.presses("finance", url, "/recovery", amount="500", reference="HD-2").text
+    )
+    struck(bank)
+    assert "已冲销" in visits.presses("finance", url, "/recovery", amount="50", reference="HD-2").text
+
+    assert paid - get_paid(bank) == Money.yuan(1_050)
+    assert "涉及金额¥1,500.00，已追回¥1,050.00" in visits.sees("", "/reports/FT/findings")
+    assert expected(bank)[-4:] == [1_000, -100, 50, -5]
+    bring(bank, (1_000, name(1)))
+    assert 1_000 not in expected(bank)
+    now, year = bank.clock.now(), timedelta(days=365)
+    assert Money.sum(one.paid for one in vouchers.paid(bank.place.path, now - year, now + year)) == get_paid(
+        bank
+    )
+    assert findings() == []
+    verifies(bank, tmp_path)
+
+
+def test_no_money_comes_back_twice(bank, tmp_path):
+    visits, url = raise_finding(pay_part(bank), "")
+    most = get_paid(bank) - Money.yuan(2_800)
+    visits.presses("finance", url, "/recovery", 422, amount=(most + Money(1)).plain(), reference="HD-1")
+    visits.presses("finance", url, "/recovery", amount=most.plain(), reference="HD-1")
+    payment = projects.payment(bank.project.id, 2)
+    with pytest.raises(Refused, match="partly_recovered"), begin_write() as now:
+        reversal_actions.propose_reversal(
+            bank.as_("finance"), bank.project, payment, "mistake", "付错了", now
+        )
+    bank.replaced()
+    ProjectPages(bank).press("finance", "/reclaim")
+    assert get_paid(bank) == ZERO
+    assert findings() == []
+    verifies(bank, tmp_path)
+
+
+def test_a_project_is_settled_between_two_recoveries(bank, tmp_path):
+    visits, url = raise_finding(pay_part(bank), "300")
+    visits.presses("finance", url, "/recovery", amount="100.01", reference="HD-1")
+    bank.verified(2).accepted().paid("milestone", 7_000, 2).settled()
+    paid = get_paid(bank)
+    Visits(bank.app, bank.clock).presses("finance", url, "/recovery", amount="199.99", reference="HD-2")
+    assert paid - get_paid(bank) == Money(19_999)
+    assert findings() == []
+    verifies(bank, tmp_path)
