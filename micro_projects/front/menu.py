@@ -99,6 +99,8 @@ STAFF_PAGES = (
     Entry(lazy_pgettext("menu", "银行业务"), "bank.overview", feature="bank"),
     Entry(_l("我的单位"), "projects.register_contractor"),
     Entry(_l("报表"), "reports.open_overview", roles=("auditor", "district", "officer", "finance")),
+    Entry(_l("整改台账"), "reports.open_register", roles=("auditor", "district", "officer", "finance")),
+    Entry(_l("核对证据包"), "evidence.check_bundle", roles=("auditor",)),
     Entry(_l("审计"), "audits.desk"),
     Entry(lazy_pgettext("menu", "操作记录"), "audits.journal"),
     Entry(_l("邀请居民"), "people.show_invitations", feature="invitations"),
