@@ -21,6 +21,8 @@ nav:
       - guides/index.md
       - guides/moderator.md
       - guides/staff.md
+      - guides/officer.md
+      - guides/auditor.md
       - guides/website.md
       - The procedure:
           - procedure/index.md
@@ -43,6 +45,8 @@ nav:
       - guides/index.zh-CN.md
       - guides/moderator.zh-CN.md
       - guides/staff.zh-CN.md
+      - guides/officer.zh-CN.md
+      - guides/auditor.zh-CN.md
       - 三议三公开流程:
           - procedure/index.zh-CN.md
           - procedure/roles.zh-CN.md

@@ -17,6 +17,8 @@ from micro_projects.web.i18n.locale import language
 GUIDES = {
     "moderator": N_("议事会召集人指南"),
     "staff": N_("社区工作者指南"),
+    "auditor": N_("审计员指南"),
+    "officer": N_("专员和财务指南"),
 }
 """Titles by file name. Each guide has an English and a Chinese page, which start their text at the first ``##``."""
 FOLDER = paths.top() / "docs" / "guides"

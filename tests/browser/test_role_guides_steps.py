@@ -3,12 +3,9 @@
 Set GUIDE_PICTURES=docs/guides/pictures to also run them in English and retake the guides' screenshots.
 """
 
-import os
 from datetime import timedelta
-from io import BytesIO
 
 import pytest
-from PIL import Image
 
 from makers import conditions
 from makers.council import Council
@@ -18,44 +15,10 @@ from micro_projects.cycles.pack import Pack
 from micro_projects.extensions import db
 from micro_projects.proposals.conditions.queries import unmet
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.i18n.locale import COOKIE
 from micro_projects.web.transactions import begin_write
-from support import axe
-from support.founded import PASSWORD
+from support.guides import FOLDER, Reader
 
-FOLDER = os.environ.get("GUIDE_PICTURES")
 pytestmark = [pytest.mark.founded, pytest.mark.browser]
-
-
-class Reader:
-    def __init__(self, page, server, language):
-        self.page, self.server, self.language = page, server, language
-
-    def open_as(self, login, path):
-        db.session.rollback()
-        self.page.context.clear_cookies()
-        self.page.context.add_cookies([{"name": COOKIE, "value": self.language, "url": self.server}])
-        self.page.goto(f"/sign-in?next={path}")
-        self.page.fill("[name=login]", login)
-        self.page.fill("[name=password]", PASSWORD)
-        with self.page.expect_navigation():
-            self.page.press("[name=password]", "Enter")
-
-    def submit(self):
-        with self.page.expect_navigation():
-            self.page.click("main button.act")
-        db.session.rollback()
-
-    def inspect(self, name, selector, width=700):
-        """Check accessibility at phone width, and take the screenshot `name` if asked to."""
-        self.page.set_viewport_size({"width": 390, "height": 800})
-        assert axe.violations(self.page) == []
-        assert self.page.evaluate("document.documentElement.scrollWidth") <= 390
-        if FOLDER:
-            self.page.set_viewport_size({"width": width, "height": 1200})
-            image = Image.open(BytesIO(self.page.locator(selector).first.screenshot())).convert("RGB")
-            suffix = ".png" if self.language == "en" else ".zh-CN.png"
-            image.quantize(32, Image.Quantize.FASTOCTREE).save(f"{FOLDER}/{name}{suffix}", optimize=True)
 
 
 @pytest.mark.parametrize("language", ["zh", "en"] if FOLDER else ["zh"])

@@ -1,0 +1,156 @@
+"""The steps in the auditor's and officer's guides work in a browser, and the bundle check detects tampering."""
+
+import json
+from base64 import b64decode
+from datetime import timedelta
+from hashlib import sha256
+from io import BytesIO
+from zipfile import ZIP_DEFLATED, ZipFile
+
+import pytest
+
+from makers.pictures import PDF
+from makers.projects import Works
+from micro_projects.disclosure.checking import printed
+from micro_projects.disclosure.log.models import Log, LogEntry
+from micro_projects.disclosure.redactions import actions as redactions
+from micro_projects.disclosure.signing.signer import sign_due
+from micro_projects.extensions import db
+from micro_projects.verification.evidence import bundle
+from micro_projects.web.transactions import begin_write
+from micro_projects.web.zipping import zipped
+from support.guides import FOLDER, Reader
+
+pytestmark = [pytest.mark.founded, pytest.mark.browser]
+
+
+@pytest.fixture
+def works(inside, clock, founded):
+    works = Works(inside, clock, founded)
+    works.begin()
+    works.oversee()
+    return works.to_execution().verified(1).paid("milestone", 3_000, 1)
+
+
+def make_bundle(works):
+    db.session.rollback()
+    sign_due(works.app)
+    return b"".join(bundle.make(works.code))
+
+
+def check_bundle(page, content, address=""):
+    page.goto("/evidence/check")
+    page.fill("#address", address)
+    page.set_input_files(
+        "#bundle", {"name": "evidence.zip", "mimeType": "application/zip", "buffer": content}
+    )
+    result = page.wait_for_selector("[data-done]")
+    return result.get_attribute("data-done"), result.inner_text()
+
+
+def repack(files, *, rewrite_manifest=True):
+    files = {path: body for path, body in files.items() if body is not None}
+    if rewrite_manifest:
+        manifest = json.loads(files.pop("manifest.json"))
+        manifest["files"] = {path: sha256(body).hexdigest() for path, body in files.items()}
+        files["manifest.json"] = json.dumps(manifest).encode()
+    return b"".join(zipped(files.items()))
+
+
+@pytest.mark.parametrize("language", ["zh", "en"] if FOLDER else ["zh"])
+def test_from_finding_to_recovery(page, live_server, works, language):
+    reader, url = Reader(page, live_server, language), f"/findings/{works.code}-F1"
+    reader.open_as("auditor", f"/findings/new/project/{works.code}")
+    page.check("[name=severity][value=defect]")
+    page.fill(
+        "[name=text]",
+        "按八张座椅付款，现场只有六张。" if language == "zh" else "Paid for eight benches; found six.",
+    )
+    page.fill("[name=amount]", "1200")
+    page.select_option("[name=office]", "contractor")
+    page.check("[name=others][value=finance]")
+    page.fill("[name=deadline]", str(works.today() + timedelta(days=3)))
+    page.set_input_files("[name=document1]", {"name": "a.pdf", "mimeType": "application/pdf", "buffer": PDF})
+    reader.inspect("finding-terms", "#terms", 520)
+    reader.submit()
+    reader.submit()
+    assert "F1 附件1" in page.inner_text("main")
+
+    reader.open_as("contractor1", url)
+    page.fill("[name=text]", "同意分两次退回。")
+    reader.submit()
+    reader.submit()
+    works.pass_days(5)
+    reader.open_as("finance", url)
+    page.fill("[name=amount]", "800")
+    page.fill("[name=reference]", "HD20260418")
+    reader.inspect("finding-recovery", "#recovery", 520)
+    reader.submit("#recovery button")
+    reader.submit()
+
+    reader.open_as("officer", "/desk")
+    page.click(f"main a[href='{url}']")
+    assert "¥400.00" in page.inner_text("main dl")
+    reader.inspect("finding-overdue", "main dl")
+    page.set_viewport_size({"width": 1280, "height": 800})
+    page.click("a[href='/reports/findings']:visible")
+    assert "¥800.00" in page.inner_text("main table")
+    reader.inspect("finding-register", "main", 1100)
+    assert check_bundle(page, make_bundle(works))[0] == "good"
+    reader.inspect("bundle-check", "#bundle-result")
+
+
+def test_the_bundle_check_accepts_redactions_and_detects_changes(page, live_server, works):
+    with begin_write() as now:
+        entry = db.session.scalars(db.select(LogEntry).filter_by(kind="money.pay")).one()
+        log = db.session.get_one(Log, entry.log_id)
+        request = redactions.request(
+            works.as_("officer"), entry, log, ["person-1"], "personal", "第四十七条", now
+        )
+        redactions.confirm(works.as_("district"), request, log, now)
+    content = make_bundle(works)
+    with ZipFile(BytesIO(content)) as archive:
+        files = {path: archive.read(path) for path in archive.namelist()}
+    folder = f"logs/{log.code}"
+    path, checkpoint = f"{folder}/disclosures/{entry.index}.json", f"{folder}/checkpoint"
+    form = json.loads(files[path])
+    state, text = check_bundle(page, content)
+    assert state == "good", text
+    assert f"公开条目{sum('/disclosures/' in name for name in files)}条，其中1条有遮盖" in text
+    assert "还没有得到证实" in text
+
+    _, size, root = files[checkpoint].split(b"\n")[:3]
+    genuine = {
+        "content": sha256(form["manifest"].encode()).digest(),
+        "size": int(size),
+        "root": b64decode(root),
+        "public": b64decode(files[f"{folder}/key"].split(b"+", 2)[2])[1:],
+    }
+    for other, message in (
+        ({}, "公钥相符"),
+        ({"public": bytes(32)}, "不是纸上印的"),
+        ({"root": bytes(32)}, "被改写过"),
+    ):
+        address = printed.address(live_server, log.code, entry.index, **genuine | other)
+        assert message in check_bundle(page, content, address)[1]
+    assert "地址不完整" in check_bundle(page, content, address[:-5])[1]
+
+    for change, message in (
+        ({path: files[path].replace(works.code.encode(), b"FT-LH-2026-999")}, path),
+        ({path: json.dumps(form | {"parts": form["parts"] | {"text": None}}).encode()}, "不能当作依规定遮盖"),
+        ({f"{folder}/proofs/{entry.index}.json": None}, "缺少文件"),
+        ({checkpoint: b"x" + files[checkpoint]}, "签名是错的"),
+        ({"index.html": files["index.html"].replace(b"16,000.00", b"15,000.00")}, "index.html"),
+    ):
+        assert files | change != files
+        state, text = check_bundle(page, repack(files | change))
+        assert (state, message in text) == ("bad", True), (message, text)
+    text = check_bundle(page, repack(files | {"<b>extra": b"", "check.html": b""}, rewrite_manifest=False))[1]
+    assert "<b>extra 文件清单里没有" in text
+    assert "check.html 文件和清单" in text
+
+    extended = BytesIO(content)
+    with ZipFile(extended, "a", ZIP_DEFLATED) as archive:
+        archive.writestr("note.txt", "compressed")
+    for unreadable in (b"", content[:5000], extended.getvalue()):
+        assert "读不出这个证据包" in check_bundle(page, unreadable)[1]
