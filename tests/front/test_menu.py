@@ -21,10 +21,18 @@ def sign_in(client, login):
     assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
 
 
+def assert_links_open(client, menu):
+    for url in menu.values():
+        # Report links redirect to the latest year.
+        page = client.get(url, follow_redirects=url.startswith("/reports"))
+        assert page.status_code == 200, url
+        assert not page.history or page.request.path.startswith("/reports/")
+
+
 def test_every_section_opens_before_the_first_cycle(client):
     menu = read_menu(client, path="/nowhere")
     assert list(menu)[:8] == ["首页", "提案", "投票", "公示", "项目", "议事会", "随手拍", "我的"]
-    assert {url: client.get(url).status_code for url in menu.values()} == dict.fromkeys(menu.values(), 200)
+    assert_links_open(client, menu)
 
 
 def test_a_visitors_community_is_remembered_but_a_resident_returns_to_their_own(client):
