@@ -17,8 +17,6 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.audits.flags import rules
 from micro_projects.supervision.audits.flags.scope import is_district, subjects, within
 
-LOOKED_AT = 5_000
-"""The maximum number of proposal pairs examined, newest first."""
 GONE = ("withdrawn", "merged")
 """Proposal states that do not count as separate work."""
 
@@ -51,7 +49,7 @@ def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
             found[p.code] = NearCap(
                 p.code, p.title, url, p.estimate, cap, rules.percent(p.estimate, cap), others
             )
-    return list(found.values())[: rules.MOST]
+    return list(found.values())
 
 
 @built_once
@@ -80,5 +78,4 @@ def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bo
         .where(within(SubjectRow.path, below), Proposal.number.is_not(None), Proposal.id.in_(dear))
         .where(Proposal.state.not_in(GONE), other.state.not_in(GONE))
         .order_by(Proposal.id.desc(), other.id)
-        .limit(LOOKED_AT)
     )

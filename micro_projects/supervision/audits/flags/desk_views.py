@@ -7,6 +7,7 @@ from typing import Any
 
 from flask import make_response, render_template, request
 from flask_babel import gettext as _
+from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.views import sent
 from micro_projects.community.places import queries as places
@@ -16,17 +17,20 @@ from micro_projects.supervision.audits import forms, queries, rules
 from micro_projects.supervision.audits.acts import words as acts
 from micro_projects.supervision.audits.blueprint import bp
 from micro_projects.supervision.audits.flags import desk_reading, unmask_actions
+from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.supervision.audits.flags import shown as flags
+from micro_projects.supervision.audits.flags.examination_queries import attach_notes
+from micro_projects.supervision.audits.flags.lead_views import read_selection
 from micro_projects.supervision.audits.machine import STATES, TONES
 from micro_projects.supervision.oversight import rules as oversight
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.machine import FINDING_STATES, FINDING_TONES
 from micro_projects.web import paging
-from micro_projects.web.access import allow, permit
+from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal, format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.formatting import ZONE
+from micro_projects.web.formatting import ZONE, get_place_name
 from micro_projects.web.transactions import begin_write
 
 MOST_OPEN = 20
@@ -37,25 +41,26 @@ MOST_OPEN = 20
 @allow("audit.read")
 def desk() -> Any:
     """Show the auditor's dashboard of red flags, running audits and open findings, optionally narrowed by
-    ``place``.
+    ``place``, ``since`` and ``until``.
     """
-    paths, chosen = desk_reading.outermost(desk_reading.audited(get_actor())), None
-    if code := request.args.get("place"):
-        chosen = places.place(code)
-        permit(get_actor(), "audit.read", chosen.id, chosen.path)
-        paths = [chosen.path]
-    looked = flags.looked(paths, now())
+    selection = read_selection()
+    paths, areas = selection.paths, places.below(desk_reading.audited(get_actor()), grids=False)
+    selection.form.place.choices = [
+        SelectChoice("", _("全部")),
+        *(SelectChoice(one.code, f"{get_place_name(one)} {one.code}") for one in areas),
+    ]
+    looked = flags.looked(paths, now(), selection.period)
     findings = [one for path in paths for one in finding_queries.below(path, MOST_OPEN, open_only=True)]
-    in_part = looked.only_newest or len(findings) >= MOST_OPEN or any(flag.is_full for flag in looked.flags)
     return render_template(
         "supervision/audits/flags/desk.html",
-        chosen=chosen,
-        only_newest=[_(words, n=most) for words, most in looked.only_newest],
-        narrower=desk_reading.narrower(paths) if in_part else [],
+        **selection.context,
+        chosen=selection.place,
+        form=selection.form,
         flags=looked.flags,
+        entries=attach_notes(looked.flags, get_actor()),
+        cached_at=looked.cached_at,
+        most=flag_rules.MOST,
         quiet=[_(flag.check.name) for flag in looked.flags if not flag.rows],
-        headed={c.code: [(key, _(head), kind) for key, head, kind in c.columns] for c in flags.CHECKS},
-        subject=flags.subject,
         audits=[one for path in paths for one in queries.listed(path, 0, MOST_OPEN, running=True)],
         audit_states=STATES,
         audit_tones=TONES,

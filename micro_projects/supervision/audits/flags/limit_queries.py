@@ -23,8 +23,6 @@ from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.supervision.audits.flags.limit_rules import LimitSplit, Part, find_split
 from micro_projects.supervision.audits.flags.scope import within
 
-LOOKED_AT = 2_000
-"""The maximum number of proposals examined, newest first."""
 _ENDED = sorted(set(MACHINE.finals) - {"approved"})
 
 
@@ -75,7 +73,6 @@ def _load_parts(*conditions: ColumnElement[bool]) -> list[list[Part]]:
         )
         .where(Proposal.simplified, Proposal.state.not_in(_ENDED), ~carried_on, *conditions)
         .order_by(Proposal.id.desc())
-        .limit(LOOKED_AT)
     )
     groups: dict[tuple[int, int], list[Part]] = {}
     for one, cycle, location, priced in db.session.execute(query):

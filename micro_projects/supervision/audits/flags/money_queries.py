@@ -50,12 +50,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.money import Money as Amount
 from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, ExplainedMonth, Line, Paid
-from micro_projects.supervision.audits.flags.rules import MOST
 from micro_projects.supervision.audits.flags.scope import is_district, place_name, subjects, within
 from micro_projects.web.formatting import ZONE
-
-LOOKED_AT = 1_500
-"""The maximum rows of each kind examined, newest first."""
 
 
 class Money(NamedTuple):
@@ -67,11 +63,12 @@ class Money(NamedTuple):
 
 
 def money(paths: Sequence[str], now: datetime) -> Money:
-    """Return the newest quotations, released payments and suspicious bank lines in the audited areas, in one query."""
-    rows = db.session.execute(*_newest(paths, now - UNEXPLAINED, whole=is_district(paths)))
+    """Return the quotations, released payments and suspicious bank lines in the audited areas, in one query."""
+    rows = db.session.execute(*_select_money(paths, now - UNEXPLAINED, whole=is_district(paths)))
     found = Money([], [], [])
     lines: dict[int, Line] = {}
-    for kind, code, place, number, other, name, amount, flag, *times in rows:
+    newest_first = sorted(rows, key=lambda row: (-row.number, row.other))
+    for kind, code, place, number, other, name, amount, flag, *times in newest_first:
         if kind == "bid":
             found.bids.append(Bid(code, place, number, other, name, amount, bool(flag)))
         elif kind == "payment":
@@ -83,6 +80,14 @@ def money(paths: Sequence[str], now: datetime) -> Money:
             if kind == "line" or is_near(line.booked_on, times[0]):
                 lines.setdefault(number, line)
     return found._replace(lines=list(lines.values()))
+
+
+def list_bids() -> list[Bid]:
+    """Return the whole district's opened quotations."""
+    return [
+        Bid(code, place, tender, firm, name, amount, bool(won))
+        for _, code, place, tender, firm, name, amount, won, *_ in db.session.execute(_bids())
+    ]
 
 
 def find_explained_months(paths: Sequence[str]) -> list[ExplainedMonth]:
@@ -107,7 +112,6 @@ def find_explained_months(paths: Sequence[str]) -> list[ExplainedMonth]:
         .group_by(Place.id, lines.c.month)
         .having(total > limit.fen)
         .order_by(lines.c.month.desc(), total.desc())
-        .limit(MOST)
     )
     months = []
     for place, cycle, month, count, *sums in db.session.execute(query):
@@ -120,8 +124,8 @@ def find_explained_months(paths: Sequence[str]) -> list[ExplainedMonth]:
 
 
 @built_once
-def _newest(below: Sequence[str], late: datetime, *, whole: bool) -> Executable:
-    """Build the union query that feeds the financial red flags: the newest quotations, payments and suspicious bank
+def _select_money(below: Sequence[str], late: datetime, *, whole: bool) -> Executable:
+    """Build the union query that feeds the financial red flags: the quotations, payments and suspicious bank
     lines in the areas `below`. Unreconciled lines count if imported before `late`; `whole` means the entire
     district.
     """
@@ -136,9 +140,7 @@ def _newest(below: Sequence[str], late: datetime, *, whole: bool) -> Executable:
     listed = BankLine.id.in_(denied)
     of_bank = (_struck(below, listed), _dropped(below, listed, orders), _lines(listed, late).where(here))
     asked = (_bids().where(projects), _payments().where(projects), *of_bank)
-    return union_all(
-        *(select(one.order_by(one.selected_columns[3].desc()).limit(LOOKED_AT).subquery()) for one in asked)
-    )
+    return union_all(*(one.order_by(None) for one in asked))
 
 
 def _row(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
@@ -188,7 +190,7 @@ def _bids() -> Select[*tuple[Any, ...]]:
         .join(SubjectRow, SubjectRow.id == Procurement.project_id)
         .join(Place, Place.id == SubjectRow.place_id)
         .where(Quotation.amount.is_not(None), Procurement.void_at.is_(None))
-        .order_by(Quotation.procurement_id.desc(), Quotation.id)  # index order, so older rows are not read
+        .order_by(Quotation.procurement_id.desc(), Quotation.id)
     )
 
 

@@ -5,7 +5,7 @@ The thresholds here are also stated in the descriptions in `money_checks`.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterable, Sequence
 from datetime import date, datetime, timedelta
 from math import factorial
@@ -152,10 +152,12 @@ def same_ratio(bids: Iterable[Bid]) -> list[Ratio]:
             told = (bid.amount.fen * 10_000 // winner.amount.fen, bid, winner)
             series["two", bid.place, bid.firm_id, winner.firm_id].append(told)
             series["ring", bid.place, together, rank].append(told)
+            series["anywhere", bid.firm_id, winner.firm_id].append(told)
     found: dict[tuple[str, str], Ratio] = {}
-    for told_of in series.values():
+    for told_of in (one for one in series.values() if len(one) >= SAME_RATIO):
         run = _alike(told_of)
-        if len(run) >= SAME_RATIO:
+        # Across communities there are more pairs, and so more coincidences.
+        if len(run) >= SAME_RATIO + (len({bid.place for _, bid, _ in run}) > 1):
             codes = "、".join(sorted(bid.code for _, bid, _ in run))
             firms = sorted({bid.firm for _, *pair in run for bid in pair})
             lowest = min(ratio for ratio, _, _ in run)
@@ -171,20 +173,15 @@ def _alike(told: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid
     """
     best: Sequence[tuple[int, Bid, Bid]] = ()
     first = 0
-    for last in range(len(told)):
-        while _spread(told[first : last + 1]) > SPREAD:
+    ratios: Counter[int] = Counter()
+    for last, (ratio, _, _) in enumerate(told):
+        ratios[ratio] += 1
+        while max(ratios) - min(ratios) > SPREAD:
+            ratios -= Counter([told[first][0]])
             first += 1
         if last + 1 - first > len(best):
             best = told[first : last + 1]
     return best
-
-
-def _spread(told: Sequence[tuple[int, Bid, Bid]]) -> int:
-    """Return the highest minus the lowest price ratio among these (ratio, losing bid, winning bid), in basis
-    points.
-    """
-    ratios = [ratio for ratio, _, _ in told]
-    return max(ratios) - min(ratios)
 
 
 def turns(firms: int) -> int:
@@ -205,7 +202,8 @@ def in_turn(bids: Iterable[Bid]) -> list[Turn]:
     for one in invitations(bids):
         if len(one) > 1:
             winner = next(bid for bid in one if bid.won)
-            series[winner.place, frozenset(bid.firm_id for bid in one)].append(winner)
+            for place in {winner.place, ""}:  # in its community, and across all
+                series[place, frozenset(bid.firm_id for bid in one)].append(winner)
     found = []
     for (_place, firms), winners in series.items():
         run = _around(winners, len(firms))
@@ -214,25 +212,21 @@ def in_turn(bids: Iterable[Bid]) -> list[Turn]:
             codes = "、".join(bid.code for bid in run)
             order = "、".join(bid.firm for bid in run)
             found.append(Turn(names, codes, order, f"/projects/{run[0].code}"))
-    return sorted(found, key=lambda row: row.codes)
+    return sorted(set(found), key=lambda row: row.codes)
 
 
 def _around(winners: Sequence[Bid], firms: int) -> Sequence[Bid]:
     """Return the longest run of winners that rotates through the `firms` bidders in a fixed order."""
     best: Sequence[Bid] = ()
-    for first in range(len(winners)):
-        last = first
-        while last < len(winners) and _next(winners[first : last + 1], firms):
-            last += 1
-        if last - first > len(best):
-            best = winners[first:last]
+    first = 0
+    for last in range(len(winners)):
+        if last - first < firms or winners[last].firm_id != winners[last - firms].firm_id:
+            first = max(first, last - firms + 1)
+            while any(bid.firm_id == winners[last].firm_id for bid in winners[first:last]):
+                first += 1
+        if last + 1 - first > len(best):
+            best = winners[first : last + 1]
     return best
-
-
-def _next(run: Sequence[Bid], firms: int) -> bool:
-    """Return whether the run's last winner continues a rotation among `firms` bidders."""
-    newest, before = run[-1].firm_id, [bid.firm_id for bid in run[:-1]]
-    return newest not in before if len(run) <= firms else newest == before[-firms]
 
 
 def hasty(payments: Iterable[Paid]) -> list[Paid]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Sequence
 from datetime import datetime
@@ -15,12 +16,10 @@ from sqlalchemy import (
     Select,
     String,
     and_,
-    case,
     cast,
-    false,
+    extract,
     func,
     literal,
-    or_,
     select,
     union_all,
 )
@@ -54,10 +53,6 @@ from micro_projects.supervision.library.models import PastProject
 from micro_projects.voting.rounds.models import RollMark, Round
 from micro_projects.voting.rounds.rules import CHANNELS
 
-LOOKED_AT = 500
-"""The maximum cycles, projects or notices examined, newest first."""
-ROUNDS = 200
-"""The maximum voting rounds examined; lower because every roll mark in them is counted."""
 IN_WINDOW = ("proposal.submit", "proposal.support")
 BY_THE_ROLL = ("people.register", "people.renew_password", "people.activate")
 
@@ -71,29 +66,28 @@ class Window(NamedTuple):
 
 
 def cycles(paths: Sequence[str]) -> tuple[dict[int, Pack], list[Window]]:
-    """Return the rules (by cycle id) and the proposing deadlines of the areas' newest cycles."""
+    """Return the rules (by cycle id) and the proposing deadlines of the areas' cycles."""
     rows = db.session.execute(*_cycles(paths)).all()
     windows = [Window(cycle, code, ends_at) for cycle, _, code, ends_at in rows if ends_at is not None]
-    return {cycle: Pack.thawed(pack.encode()) for cycle, pack, _, _ in rows}, windows[: flag_rules.MOST]
+    return {cycle: Pack.thawed(pack.encode()) for cycle, pack, _, _ in rows}, windows
 
 
 @built_once
 def _cycles(below: Sequence[str]) -> Select[int, str, str, datetime | None]:
-    """Build the query for the newest cycles' ids, rules, codes and proposing deadlines."""
+    """Build the query for the cycles' ids, rules, codes and proposing deadlines."""
     return (
         select(Cycle.id, Cycle.pack_json, SubjectRow.code, Phase.ends_at)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .outerjoin(Phase, and_(Phase.cycle_id == Cycle.id, Phase.name == "proposing"))
         .where(within(SubjectRow.path, below))
         .order_by(Cycle.id.desc())
-        .limit(LOOKED_AT)
     )
 
 
 def with_contracts(
     paths: Sequence[str], by_cycle: dict[int, Pack]
 ) -> tuple[list[flag_rules.Project], list[flag_rules.Project], list[flag_rules.Project]]:
-    """Return the areas' newest projects as three lists: with their current contract, with replaced contractors'
+    """Return the areas' projects as three lists: with their current contract, with replaced contractors'
     earnings added to it, and once per contract ever signed.
     """
     last: dict[str, flag_rules.Project] = {}
@@ -113,7 +107,7 @@ def with_contracts(
 
 @built_once
 def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
-    """Build the query for the newest projects, one row per contract, with variation, acceptance and evaluation
+    """Build the query for the projects, one row per contract, with variation, acceptance and evaluation
     figures.
     """
     varied = select(Variation.amount).where(
@@ -122,8 +116,8 @@ def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
         Variation.effective_at.is_not(None),
     )
     checked = select(func.count()).where(Acceptance.project_id == Project.id)
-    newest = select(Project.id).join(SubjectRow, SubjectRow.id == Project.id).correlate(None)
-    newest = newest.where(subjects("project", below, whole)).order_by(Project.id.desc()).limit(LOOKED_AT)
+    audited = select(Project.id).join(SubjectRow, SubjectRow.id == Project.id).correlate(None)
+    audited = audited.where(subjects("project", below, whole))
     return (
         select(SubjectRow.code, SubjectRow.cycle_id, Project.title, Project.kind, Project.approved)
         .add_columns(
@@ -141,11 +135,12 @@ def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
         .select_from(Project)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Place, Place.id == SubjectRow.place_id)
-        .outerjoin(Contract, Contract.project_id == Project.id)
+        # A reimbursement's contract is only a ceiling, and its payee is a staff member.
+        .outerjoin(Contract, and_(Contract.project_id == Project.id, Project.purchase == ""))
         .outerjoin(Contractor, Contractor.id == Contract.contractor_id)
         .outerjoin(Evaluation, and_(Evaluation.project_id == Project.id, Evaluation.number == 1))
         .outerjoin(PastProject, PastProject.project_id == Project.id)
-        .where(Project.id.in_(newest))
+        .where(Project.id.in_(audited))
         .order_by(Project.id.desc(), Contract.id)
     )
 
@@ -208,14 +203,13 @@ def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
 
 
 def _channels(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
-    """Build the query that counts voters by channel in the newest closed, non-void rounds open both online and in
+    """Build the query that counts voters by channel in the closed, non-void rounds open both online and in
     person.
     """
     has = Round.channels.contains
     closed = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).correlate(None)
     closed = closed.where(within(SubjectRow.path, paths), Round.mark_root.is_not(None))
     closed = closed.where(Round.state != "void", has("web"), has("paper") | has("booth"))
-    closed = closed.order_by(Round.id.desc()).limit(ROUNDS)
     # FILTER avoids sorting the marks
     each = (func.count().filter(RollMark.channel == one).label(one) for one in CHANNELS)
     marks = select(RollMark.round_id, *each).where(RollMark.round_id.in_(closed))
@@ -266,7 +260,7 @@ class LatePosting(NamedTuple):
 
 
 def posted(paths: Sequence[str]) -> Sequence[Any]:
-    """Return (code, owner code, published, first put on the board, first released) for the areas' newest notices."""
+    """Return (code, owner code, published, first put on the board, first released) for the areas' notices."""
     return db.session.execute(*_postings(paths, whole=is_district(paths))).all()
 
 
@@ -282,12 +276,12 @@ def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosti
             late.append(LatePosting(code, f"/notices/{code}", posted_at, due, on_board_at, owner))
         if row := hung_last(code, owner, on_board_at, released_at):
             hung.append(row)
-    return late[: flag_rules.MOST], hung[: flag_rules.MOST]
+    return late, hung
 
 
 @built_once
 def _postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
-    """Build the query for the areas' newest public notices that have an end date.
+    """Build the query for the areas' public notices that have an end date.
 
     Selects code, owner code, publication time, first posting on the board and first release.
     """
@@ -300,7 +294,6 @@ def _postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
         select(Notice.code, Notice.owner_code, Notice.posted_at, first, released)
         .where(here, Notice.ends_at.is_not(None))
         .order_by(Notice.id.desc())
-        .limit(LOOKED_AT)
     )
 
 
@@ -316,42 +309,22 @@ def _last_minute(windows: Sequence[Window]) -> Select[*tuple[Any, ...]]:
     """Build the red-flag query for cycles with a suspicious number and share of submissions and seconds in the last
     hour of the proposal period. Selects cycle id and that count, padded with zeros for a UNION.
     """
-    before = [and_(SubjectRow.cycle_id == w.cycle_id, JournalEntry.at < w.ends_at) for w in windows]
-    late = [
-        and_(SubjectRow.cycle_id == w.cycle_id, JournalEntry.at >= w.ends_at - flag_rules.LAST)
-        for w in windows
-    ]
-    last = func.sum(case((or_(false(), *late), 1), else_=0))
+    left = extract("epoch", Phase.ends_at) - extract("epoch", JournalEntry.at)
+    last = func.count().filter(left <= int(flag_rules.LAST.total_seconds()))
     return (
         select(cast(SubjectRow.cycle_id, String), last, *(literal(0) for _ in CHANNELS))
         .join(
             JournalEntry,
             and_(JournalEntry.subject_id == SubjectRow.id, JournalEntry.subject_kind == SubjectRow.kind),
         )
-        .where(
-            JournalEntry.act.in_(IN_WINDOW), or_(false(), *before), SubjectRow.cycle_id.in_(_busy(windows))
-        )
+        .join(Phase, and_(Phase.cycle_id == SubjectRow.cycle_id, Phase.name == "proposing"))
+        .where(JournalEntry.act.in_(IN_WINDOW), JournalEntry.at < Phase.ends_at)
+        .where(SubjectRow.kind == "proposal", SubjectRow.cycle_id.in_([w.cycle_id for w in windows]))
         .group_by(SubjectRow.cycle_id)
         .having(
             last >= flag_rules.LAST_STEPS,
             last * 100 >= func.count() * flag_rules.LAST_SHARE,
         )
-    )
-
-
-def _busy(windows: Sequence[Window]) -> Select[int | None]:
-    """Build the query for ids of cycles with enough submissions and seconds in the last hour of the proposal period
-    to be worth counting in full.
-    """
-    ends = sorted({w.ends_at for w in windows})
-    hours = (and_(JournalEntry.at >= end - flag_rules.LAST, JournalEntry.at < end) for end in ends)
-    return (
-        select(SubjectRow.cycle_id)
-        .join(JournalEntry, JournalEntry.subject_id == SubjectRow.id)
-        .where(JournalEntry.act.in_(IN_WINDOW), or_(false(), *hours))
-        .group_by(SubjectRow.cycle_id)
-        .having(func.count() >= flag_rules.LAST_STEPS)
-        .correlate(None)
     )
 
 
@@ -364,21 +337,24 @@ class SameOrigin(NamedTuple):
     last_at: datetime
 
 
-def same_origin(paths: Sequence[str], now: datetime) -> list[SameOrigin]:
+def same_origin(paths: Sequence[str], now: datetime, since: datetime | None = None) -> list[SameOrigin]:
     """Return a red-flag row for each community and network origin (compared by keyed hash) from which many
-    residents' accounts were recently opened or recovered.
+    residents' accounts were opened or recovered within `ORIGIN_DAYS`, between `since` (by default that long ago)
+    and `now`.
     """
     every: defaultdict[tuple[str, str], list[datetime]] = defaultdict(list)
-    for facts, place, at in db.session.execute(*_by_the_roll(paths, now - flag_rules.ORIGIN_DAYS)):
+    for facts, place, at in db.session.execute(*_by_the_roll(paths, since or now - flag_rules.ORIGIN_DAYS)):
         known = canonical.load(facts.encode())
         assert isinstance(known, dict)
-        if "origin" in known:  # earlier releases recorded none for activation codes
+        if "origin" in known and at <= now:  # earlier releases recorded none for activation codes
             every[place, str(known["origin"])].append(at)
-    return [
-        SameOrigin(place, len(times), times[0], times[-1])
-        for (place, _), times in every.items()
-        if len(times) >= flag_rules.SAME_ORIGIN
-    ]
+    found = []
+    for (place, _), times in every.items():
+        counts = [bisect_right(times, at + flag_rules.ORIGIN_DAYS) - n for n, at in enumerate(times)]
+        if (most := max(counts)) >= flag_rules.SAME_ORIGIN:
+            first = counts.index(most)
+            found.append(SameOrigin(place, most, times[first], times[first + most - 1]))
+    return found
 
 
 @built_once

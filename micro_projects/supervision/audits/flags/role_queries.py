@@ -7,8 +7,10 @@ from datetime import date
 from typing import NamedTuple
 
 from micro_projects.community.people.role_conflict_queries import format_role, list_conflicts
+from micro_projects.compat.tuples import unpacks_until
 
 
+@unpacks_until("until_on")
 class CombinedRoles(NamedTuple):
     """A flag row: a person, two incompatible roles and the period of overlap."""
 
@@ -17,6 +19,8 @@ class CombinedRoles(NamedTuple):
     second: str
     from_on: date
     until_on: date | None
+    key: str = ""
+    """Identifies the two roles in any language."""
 
 
 def list_combined_roles(paths: Sequence[str]) -> list[CombinedRoles]:
@@ -26,7 +30,12 @@ def list_combined_roles(paths: Sequence[str]) -> list[CombinedRoles]:
     """
     return [
         CombinedRoles(
-            one.first.name, format_role(one.first), format_role(one.second), one.from_on, one.until_on
+            one.first.name,
+            format_role(one.first),
+            format_role(one.second),
+            one.from_on,
+            one.until_on,
+            " ".join(f"{a.person} {a.role} {a.path} {a.from_on}" for a in (one.first, one.second)),
         )
         for one in list_conflicts(paths)
     ]

@@ -9,10 +9,13 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date, timedelta
 from functools import cache
+from math import log
 from statistics import median
 
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.text import bigrams
+from micro_projects.supervision.audits.flags.deviation_rules import measure_spread
+from micro_projects.supervision.audits.flags.name_rules import NameIndex
 from micro_projects.supervision.audits.flags.rows import Apart as Apart
 from micro_projects.supervision.audits.flags.rows import Dear as Dear
 from micro_projects.supervision.audits.flags.rows import Firm as Firm
@@ -190,23 +193,24 @@ def dear(projects: Sequence[Project]) -> list[Dear]:
     """Return projects much more expensive than the median of at least `SIMILAR` similar ones, by unit price or else
     total price.
     """
-    words = _words(projects)
-
-    @cache
-    def alike(kind: str, title: frozenset[str]) -> list[_Price]:
-        """Return the prices of contracted projects of this kind whose title bigrams resemble `title`."""
-        like = (q for q in projects if q.kind == kind and _alike(title, words[q.code]))
-        return [(q.code, q.contract.fen, q.unit, q.quantity) for q in like if q.contract]
-
-    found = []
+    index = NameIndex(
+        (p.kind, p.title, (p.code, p.contract.fen, p.unit, p.quantity)) for p in projects if p.contract
+    )
+    alike = cache(index.find_similar)
+    compared = defaultdict(list)
     for p in projects:
-        if p.contract is None:
+        if not p.contract:
             continue
-        prices, much = _prices(p, alike(p.kind, words[p.code]))
-        if len(prices) >= SIMILAR and p.contract.fen * 100 >= (middle := int(median(prices))) * much:
-            usual = Money(middle)
-            found.append(Dear(p.title, p.url, p.contract, usual, percent(p.contract, usual), len(prices)))
-    return sorted(found, key=lambda d: (-d.contract.fen, d.url))
+        prices, much = _prices(p, alike(p.kind, p.title, ALIKE / 100))
+        if len(prices) >= SIMILAR and (usual := Money(int(median(prices)))):
+            row = Dear(p.title, p.url, p.contract, usual, percent(p.contract, usual), len(prices))
+            compared[much].append((p.contract.fen / usual.fen, row))
+    found = []
+    for much, rows in compared.items():
+        # Many comparisons show how much honest prices vary, which may be more than the threshold allows.
+        spread = measure_spread([log(ratio) for ratio, _ in rows], 0)[1] if len(rows) >= 15 else 0
+        found += [row for ratio, row in rows if ratio >= much / 100 and log(ratio) >= 3 * spread]
+    return sorted(found, key=lambda d: (-float(d.percent), d.url))
 
 
 _Price = tuple[str, int, str, int | None]

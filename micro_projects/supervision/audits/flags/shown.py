@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
@@ -14,9 +14,14 @@ from micro_projects.supervision.audits.flags import queries as flag_queries
 from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.supervision.audits.flags.check import Check
 from micro_projects.supervision.audits.flags.check import Columns as Columns
+from micro_projects.supervision.audits.flags.identity import list_codes
 from micro_projects.supervision.audits.flags.limit_queries import list_splits
 from micro_projects.supervision.audits.flags.money_checks import CHECKS as MONEY
-from micro_projects.supervision.audits.flags.role_queries import list_combined_roles
+from micro_projects.supervision.audits.flags.peers.cache import compare_district
+from micro_projects.supervision.audits.flags.peers.checks import RULES
+from micro_projects.supervision.audits.flags.peers.rows import Lead
+from micro_projects.supervision.audits.flags.period import ALL_TIME, Located, Period, locate_subjects
+from micro_projects.supervision.audits.flags.role_queries import CombinedRoles, list_combined_roles
 
 PROJECT = ("title", N_("项目"), "text")
 
@@ -169,8 +174,9 @@ CHECKS = (
         N_("一次验收合格，但认为问题已解决的居民不到实施细则要求的比例（至少10人回答）。"),
         (PROJECT, ("answers", N_("回答"), "number"), ("percent", N_("认为已解决的百分比"), "number")),
     ),
+    *RULES,
 )
-"""All red flags. To add one, add it here and in `looked`."""
+"""All red flags: the fixed rules of `_apply_fixed_rules`, then the peer comparisons."""
 LEFT = ("bank", "hasty")
 """Flags about money that has already been paid out."""
 
@@ -184,27 +190,74 @@ class Flag:
 
     @property
     def is_full(self) -> bool:
-        """Whether the row limit was reached, so that more may exist."""
+        """Whether the rows fill the space that the dashboard gives a flag."""
         return len(self.rows) >= flag_rules.MOST
 
 
 @dataclass(frozen=True, slots=True)
 class Looked:
-    """All evaluated flags, with (message, limit) for each data set of which only the newest rows were examined."""
+    """The evaluated flags, and the district's subjects by code."""
 
     flags: list[Flag]
     only_newest: list[tuple[str, int]]
+    """Always empty: every record is examined."""
+    subjects: Mapping[str, Located] = field(default_factory=dict)
+    cached_at: datetime | None = None
+    """When the peer comparisons were computed, if they come from the cache."""
 
 
-def looked(paths: Sequence[str], now: datetime) -> Looked:
-    """Evaluate every red flag for the areas, using a fixed number of queries."""
+def looked(paths: Sequence[str], now: datetime, period: Period = ALL_TIME, only: str = "") -> Looked:
+    """Evaluate every red flag, or the flag `only`, for the areas and period, using a fixed number of queries."""
+    checks = [check for check in CHECKS if only in ("", check.code)]
+    subjects = locate_subjects(period)
+    active = {code for code, one in subjects.items() if one.active}
+    rows: dict[str, Sequence[Any]] = {}
+    compared_at = now
+    if any(check not in RULES for check in checks):
+        for code, found in _apply_fixed_rules(paths, now, period).items():
+            rows[code] = [row for row in found if period == ALL_TIME or _is_in_period(row, period, active)]
+    if any(check in RULES for check in checks):
+        audited = {code: subjects[code] for code in active if subjects[code].path.startswith(tuple(paths))}
+        everywhere, compared_at = compare_district(period, active, now)
+        for code, leads in everywhere.items():
+            rows[code] = [linked for lead in leads if (linked := _link_lead(lead, audited))]
+    flags = sorted((Flag(check, rows[check.code]) for check in checks), key=_rank_flag)
+    return Looked(flags, [], subjects, compared_at if compared_at < now else None)
+
+
+def _link_lead(lead: Lead, audited: Mapping[str, Located]) -> Lead | None:
+    """Return the lead linked to its first audited subject, or None if it has none."""
+    for code in lead.subjects:
+        if one := audited.get(code):
+            return (
+                lead._replace(about=code)
+                if one.kind == "cycle"
+                else lead._replace(url=f"/{one.kind}s/{code}")
+            )
+    return None
+
+
+def _is_in_period(row: Any, period: Period, active: set[str]) -> bool:
+    """Return whether a fixed rule's row falls in the period, by its own date or else by its subjects."""
+    for name in ("booked_on", "released_at", "posted_at", "ends_at", "last_at"):
+        if when := getattr(row, name, None):
+            return period.includes(when)
+    if isinstance(row, money_rules.ExplainedMonth):
+        return f"{period.since:%Y-%m}" <= row.month[-7:] <= f"{period.until:%Y-%m}"
+    if isinstance(row, CombinedRoles):
+        return row.from_on <= period.until and (row.until_on or period.until) >= period.since
+    return not active.isdisjoint(list_codes(row))
+
+
+def _apply_fixed_rules(paths: Sequence[str], now: datetime, period: Period) -> dict[str, Sequence[Any]]:
+    """Return the rows of the flags with fixed thresholds, which read only the audited areas."""
     packs, windows = flag_queries.cycles(paths)
     projects, whole, signed = flag_queries.with_contracts(paths, packs)
     money = money_queries.money(paths, now)
     channels, last_minute = flag_queries.counts(paths, windows)
     notices = flag_queries.posted(paths)
     late, hung = flag_queries.late_and_hung(notices, now)
-    rows: dict[str, Sequence[Any]] = {
+    return {
         "bank": money.lines,
         "explained": money_queries.find_explained_months(paths),
         "hasty": money_rules.hasty(money.payments),
@@ -220,27 +273,16 @@ def looked(paths: Sequence[str], now: datetime) -> Looked:
         "paper": flag_rules.paper(channels),
         "late": late,
         "last_minute": last_minute,
-        "same_origin": flag_queries.same_origin(paths, now),
+        "same_origin": flag_queries.same_origin(paths, period.ends_at, period.starts_at),
         "combined_roles": list_combined_roles(paths),
         "apart": flag_rules.apart(projects),
     }
-    flags = (Flag(check, rows[check.code][: flag_rules.MOST]) for check in CHECKS)
-    read = (
-        (N_("%(n)d个项目"), projects, flag_queries.LOOKED_AT),
-        (N_("%(n)d笔付款"), money.payments, money_queries.LOOKED_AT),
-        (N_("%(n)d份报价"), money.bids, money_queries.LOOKED_AT),
-        (N_("%(n)d份公示"), notices, flag_queries.LOOKED_AT),
-        (N_("%(n)d轮投票"), channels, flag_queries.ROUNDS),
-        (N_("%(n)d次提案征集"), windows, flag_rules.MOST),
-    )
-    return Looked(
-        sorted(flags, key=_most_left), [(words, most) for words, those, most in read if len(those) >= most]
-    )
 
 
-def _most_left(flag: Flag) -> int:
-    """Return a sort key that puts audit red flags about paid-out money first, largest amount first."""
-    return -max((abs(row.amount.fen) for row in flag.rows if flag.check.code in LEFT), default=0)
+def _rank_flag(flag: Flag) -> tuple[int, float]:
+    """Return a sort key: flags about paid-out money first, by amount, then the others by deviation from peers."""
+    paid = max((abs(row.amount.fen) for row in flag.rows if flag.check.code in LEFT), default=0)
+    return -paid, -max((getattr(row, "deviation", None) or 0 for row in flag.rows), default=0)
 
 
 _PAGE = re.compile(r"/(project|proposal|round)s/([^/]+)(?:/payments/([0-9]+))?")

@@ -1,0 +1,52 @@
+"""Red-flag rows together with the auditors' notes on them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from sqlalchemy import select
+
+from micro_projects.community.people.models import Person
+from micro_projects.extensions import db
+from micro_projects.kernel.actor import Actor
+from micro_projects.supervision.audits import rules
+from micro_projects.supervision.audits.flags.examination_models import FlagExamination
+from micro_projects.supervision.audits.flags.identity import compute_key
+from micro_projects.supervision.audits.flags.scope import within
+from micro_projects.supervision.audits.flags.shown import Flag
+
+
+class Entry(NamedTuple):
+    """A flag row with its key and its notes, oldest first, each with its author's name."""
+
+    row: Any
+    key: str
+    notes: Sequence[tuple[FlagExamination, str]]
+
+    @property
+    def examined(self) -> bool:
+        """Whether the newest note marks the row as examined."""
+        return bool(self.notes) and self.notes[-1][0].examined
+
+
+def attach_notes(flags: Sequence[Flag], reader: Actor) -> dict[str, list[Entry]]:
+    """Return each flag's entries, with the notes from areas that the reader audits independently."""
+    query = (
+        select(FlagExamination, Person.public_name)
+        .join(Person, Person.id == FlagExamination.by_id)
+        .where(within(FlagExamination.path, reader.paths("auditor")))
+        .order_by(FlagExamination.id)
+    )
+    roles, notes = [(one.role, one.path) for one in reader.bound_by], defaultdict(list)
+    for note, name in db.session.execute(query):
+        if rules.independent(note.path, roles):
+            notes[note.flag, note.key].append((note, name))
+    return {
+        flag.check.code: [
+            Entry(row, key, notes[flag.check.code, key])
+            for row, key in zip(flag.rows, map(compute_key, flag.rows), strict=True)
+        ]
+        for flag in flags
+    }

@@ -1,0 +1,117 @@
+"""One red flag's complete list, and the page on which an auditor examines one of its rows."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from flask import abort, render_template, request, url_for
+
+from micro_projects.community.places import queries as places
+from micro_projects.community.places.models import Place
+from micro_projects.kernel.refusal import N_, Refusal, Refused, require_found
+from micro_projects.supervision.audits.blueprint import bp
+from micro_projects.supervision.audits.flags import desk_reading, examination_actions, shown
+from micro_projects.supervision.audits.flags.examination_queries import Entry, attach_notes
+from micro_projects.supervision.audits.flags.forms import ExaminationForm, ScopeForm
+from micro_projects.supervision.audits.flags.identity import list_codes
+from micro_projects.supervision.audits.flags.peers.checks import ROLES, TOPICS
+from micro_projects.supervision.audits.flags.period import Period
+from micro_projects.web import paging
+from micro_projects.web.access import allow, permit
+from micro_projects.web.context import get_actor, now
+from micro_projects.web.errors import format_refusal_lines
+from micro_projects.web.form_handling import handle_form
+
+CHANGED = Refusal(
+    "flag_changed", N_("这条疑点已经变化或不再出现。"), N_("请回到审计工作台，查看最新的数字。"), 404
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """The areas and period that the query string selects."""
+
+    form: ScopeForm
+    place: Place | None
+    paths: list[str]
+    period: Period
+
+    @property
+    def args(self) -> dict[str, Any]:
+        """The URL arguments that keep this selection."""
+        return {field.name: str(field.data) for field in self.form if field.data}
+
+    @property
+    def context(self) -> dict[str, Any]:
+        """What the tables of flags need."""
+        return {"kept": self.args, "subject": shown.subject, "party_roles": ROLES, "topics": TOPICS}
+
+
+def read_selection() -> Selection:
+    """Return the requested selection. Raises `Refused` for an area that the user does not audit."""
+    form, place = ScopeForm(request.args), None
+    paths = desk_reading.outermost(desk_reading.audited(get_actor()))
+    if code := request.args.get("place"):
+        place = places.place(code)
+        permit(get_actor(), "audit.read", place.id, place.path)
+        paths = [place.path]
+    return Selection(form, place, paths, form.read_period())
+
+
+@bp.route("/audit/flags/<flag>", methods=["GET", "POST"])
+@allow("audit.read")
+def show_flag(flag: str) -> Any:
+    """List all of a flag's rows, examined or not; with ``lead``, show one row and take a note on it."""
+    if all(check.code != flag for check in shown.CHECKS):
+        abort(404)
+    selection, form = read_selection(), ExaminationForm()
+    looked = shown.looked(selection.paths, now(), selection.period, only=flag)
+    entries = attach_notes(looked.flags, get_actor())[flag]
+    if request.method == "POST" or "lead" in request.args:
+        entry = next((one for one in entries if one.key == request.args.get("lead")), None)
+        return _examine_lead(require_found(entry, CHANGED), looked, selection, form)
+    start = max(paging.after_id(), 0)
+    return render_template(
+        "supervision/audits/flags/flag.html",
+        check=looked.flags[0].check,
+        entries=entries,
+        start=start,
+        end=start + paging.SIZE,
+        **selection.context,
+    )
+
+
+def _examine_lead(entry: Entry, looked: shown.Looked, selection: Selection, form: ExaminationForm) -> Any:
+    """Show a row with its evidence and notes, or save a note."""
+    check = looked.flags[0].check
+    subjects = {code: looked.subjects.get(code) for code in list_codes(entry.row)}
+
+    def save(at: datetime) -> None:
+        """File the note under the row's first area within the selection."""
+        own = (one.path for one in subjects.values() if one and one.path.startswith(tuple(selection.paths)))
+        place = places.below([next(own, selection.paths[0])], grids=False)[0]
+        examination_actions.record_examination(
+            get_actor(),
+            place,
+            check.code,
+            entry.key,
+            form.note.data,
+            at,
+            examined="reopen" not in request.form,
+        )
+
+    def render(refused: Refused | None) -> str:
+        """Render the page with any error."""
+        return render_template(
+            "supervision/audits/flags/lead.html",
+            check=check,
+            entry=entry,
+            subjects=subjects,
+            form=form,
+            extra=format_refusal_lines(refused),
+            **selection.context,
+        )
+
+    return handle_form(form, save, render, url_for("audits.desk", **selection.args))

@@ -1,0 +1,249 @@
+"""The catalogue of peer comparisons. To add one, write its rule and add it to `RULES`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Container, Iterable
+
+from micro_projects.kernel.refusal import N_
+from micro_projects.supervision.audits.flags.check import Check, Columns
+from micro_projects.supervision.audits.flags.peers import (
+    bid_rules,
+    contract_rules,
+    participation_rules,
+    people_rules,
+    photo_rules,
+    price_rules,
+    related_rules,
+)
+from micro_projects.supervision.audits.flags.peers.participation_rules import find_high_shares
+from micro_projects.supervision.audits.flags.peers.rows import Lead, Records
+
+ROLES = {
+    "contractor": N_("承接单位"),
+    "bidder": N_("报价单位"),
+    "shop": N_("商家"),
+    "community": N_("社区"),
+    "subdistrict": N_("街道"),
+    "grid": N_("网格"),
+    "author": N_("提案人"),
+    "assistant": N_("代办人"),
+    "screener": N_("初审人"),
+    "pricer": N_("核价人"),
+    "approver": N_("立项审批人"),
+    "opener": N_("开标人"),
+    "awarder": N_("定标人"),
+    "variation": N_("变更审批人"),
+    "waiver": N_("违约金减免人"),
+    "supervisor": N_("居民监督员"),
+    "visitor": N_("现场查看人"),
+    "inspection": N_("节点查看人"),
+    "verification": N_("节点核实人"),
+    "cosigner": N_("验收会签人"),
+    "acceptor": N_("验收确认人"),
+    "buyer": N_("报销人"),
+    "payment_checker": N_("付款核对人"),
+    "payer": N_("付款拨付人"),
+}
+TOPICS = {
+    "turnout": N_("各渠道合计"),
+    "web": N_("网上投票"),
+    "paper": N_("纸质票"),
+    "booth": N_("现场投票"),
+    "letter_code": N_("凭码投票"),
+    "seconds": N_("附议"),
+    "proposals": N_("提案"),
+    "evaluation": N_("居民评价"),
+}
+_OWN, _PEERS = N_("实际情况"), N_("同类情况")
+
+
+def _build_columns(detail: str = "", figure: str = _OWN, usual: str = _PEERS) -> Columns:
+    """Return the columns for a lead's figures, given their headings."""
+    headings = {"detail": detail, "figure": figure, "usual": usual}
+    return tuple((name, heading, "text") for name, heading in headings.items() if heading)
+
+
+RULES: dict[Check, Callable[[Records], Iterable[Lead]]] = {
+    Check(
+        "variation_pattern",
+        N_("反复追加合同金额"),
+        N_("变更加价比同类项目频繁，或者多次按几乎相同的比例加价。"),
+        _build_columns(N_("加价比例")),
+    ): contract_rules.find_variation_patterns,
+    Check(
+        "under_limit",
+        N_("金额常常略低于限额"),
+        N_("金额集中在比价起点、简易程序限额或项目上限之下。"),
+        _build_columns(N_("占限额的比例")),
+    ): contract_rules.find_amounts_under_limits,
+    Check(
+        "at_budget",
+        N_("合同价常常贴近立项金额"),
+        N_("采购节省的钱比同类项目少。"),
+        _build_columns(N_("占立项金额的比例")),
+    ): contract_rules.find_prices_at_budget,
+    Check(
+        "leniency",
+        N_("经常延期或减免违约金"),
+        N_("获准延期或减免违约金的项目比同类多。"),
+        _build_columns(),
+    ): contract_rules.find_leniency,
+    Check(
+        "poor_outcomes",
+        N_("居民评价持续偏低"),
+        N_("项目通过了验收，居民评价却多次低于同类项目。"),
+        _build_columns(N_("未认可的居民比例")),
+    ): contract_rules.find_poor_outcomes,
+    Check(
+        "single_bid",
+        N_("经常只有一家报价"),
+        N_("没有竞争的采购比同类多。小额项目多的地方也会这样。"),
+        _build_columns(),
+    ): bid_rules.find_single_bids,
+    Check(
+        "not_lowest",
+        N_("最低报价经常落选"),
+        N_("选中较高报价的次数比同类多。请查看中选理由。"),
+        _build_columns(N_("高出最低价")),
+    ): bid_rules.find_lowest_passed_over,
+    Check(
+        "narrow_win",
+        N_("经常以微弱差价中选"),
+        N_("中选报价多次只比第二名略低。"),
+        _build_columns(N_("占第二名报价的比例")),
+    ): bid_rules.find_narrow_wins,
+    Check(
+        "cover_bids",
+        N_("总是输给同一家单位"),
+        N_("一家单位几乎从不中选，它参加的询价大多由同一家单位中选。"),
+        _build_columns("", N_("输给这家的次数"), N_("机会均等时")),
+    ): bid_rules.find_cover_bidders,
+    Check(
+        "closed_group",
+        N_("总是同几家单位一起报价"),
+        N_("同一组单位反复一起报价，而其他询价的报价单位常有变化。"),
+        _build_columns(),
+    ): bid_rules.find_closed_groups,
+    Check(
+        "linked",
+        N_("不同单位的账户或联系方式相同"),
+        N_("在同一地区报价或承接的单位，用过相同的收款账户、电话或地址。"),
+        _build_columns("", N_("涉及项目数"), N_("一起报价的次数")),
+    ): bid_rules.find_linked_contractors,
+    Check(
+        "favoured",
+        N_("项目集中给一家单位"),
+        N_("与同社区其他人经手的项目比较；没有可比的，与别处最大一家单位的份额比较。"),
+        _build_columns(),
+    ): people_rules.find_favoured_providers,
+    Check(
+        "quick_checks",
+        N_("审核明显比别人快"),
+        N_("从上一步办完到签字通过，用时多次远少于办同一步的其他人。"),
+        _build_columns(N_("用了几分钟")),
+    ): people_rules.find_quick_checks,
+    Check(
+        "never_rejects",
+        N_("检查从未发现问题"),
+        N_("每次检查都通过，而做同样检查的其他人常有退回。"),
+        _build_columns(),
+    ): people_rules.find_lenient_checkers,
+    Check(
+        "night_decisions",
+        N_("经常在凌晨审批"),
+        N_("在零点到六点之间办理的项目比别人多。"),
+        _build_columns(),
+    ): people_rules.find_night_decisions,
+    Check(
+        "frequent",
+        N_("同一位居民反复提案或监督"),
+        N_("参与的立项项目远多于同社区的其他人。热心居民也会这样。"),
+        _build_columns(),
+    ): people_rules.find_frequent_residents,
+    Check(
+        "unit_price",
+        N_("明细单价偏高"),
+        N_("价格意见中的一行，单价远高于其他提案中名称相近、单位相同的明细。"),
+        _build_columns(N_("价格明细"), N_("单价"), N_("同类中位数")),
+    ): price_rules.find_high_unit_prices,
+    Check(
+        "price_pattern",
+        N_("单价持续偏高"),
+        N_("多个项目的明细单价都高于同类，即使每一行都不突出。"),
+        _build_columns(N_("占同类单价的比例")),
+    ): price_rules.find_price_patterns,
+    Check(
+        "lump_sums",
+        N_("经常只列总价"),
+        N_("价格多按“项”或“批”计，无法比较单价。"),
+        _build_columns(N_("只列总价的比例")),
+    ): price_rules.find_lump_sums,
+    Check(
+        "reused_photo",
+        N_("照片可能重复使用"),
+        N_("不同项目或不同阶段的照片几乎一样。格式相同的单据也可能相似，请打开对比。"),
+        _build_columns("", N_("相似度"), N_("照片张数")),
+    ): photo_rules.find_reused_photos,
+    Check(
+        "photo_origin",
+        N_("照片的时间或地点不符"),
+        N_("佐证照片拍摄于签约30天以前，或者距工程地点1500米以外。"),
+        _build_columns("", N_("早于签约的天数"), N_("距离（米）")),
+    ): photo_rules.find_misplaced_photos,
+    Check(
+        "related",
+        N_("相关项目合计超过限额"),
+        N_("90天内的几个项目，承接单位相同且地点或提案人相同，或者地点相同且名称相近。"),
+        _build_columns(N_("签约日期"), N_("金额合计"), N_("限额")),
+    ): related_rules.find_related_projects,
+    Check(
+        "repeated",
+        N_("同一地点重复建设"),
+        N_("两年内在同一地点再次安排相近的工程或货物，导入的项目也参与比较。"),
+        _build_columns(N_("签约日期"), N_("本次金额"), N_("上次金额")),
+    ): related_rules.find_repeated_work,
+    Check(
+        "grid_turnout",
+        N_("个别网格投票率偏高"),
+        N_("与同一轮的其他网格比较。人数已取整，不涉及选票内容。"),
+        _build_columns(N_("参与方式")),
+    ): participation_rules.find_unusual_grids,
+    Check(
+        "channel_share",
+        N_("投票率或渠道占比偏高"),
+        N_("与其他已截止的各轮投票比较。"),
+        _build_columns(N_("参与方式")),
+    ): lambda records: find_high_shares(records.channels),
+    Check(
+        "assisted",
+        N_("一人代办的比例偏高"),
+        N_("一位工作人员经手的选票、提案、附议或评价，占比远高于其他人。"),
+        _build_columns(N_("参与方式")),
+    ): lambda records: find_high_shares(records.assisted, participation_rules.USUAL_ASSISTED),
+    Check(
+        "burst",
+        N_("参与集中在一小时内"),
+        N_("最忙一小时的占比远高于别处。集中开会或发通知以后也会这样。"),
+        _build_columns(N_("参与方式")),
+    ): lambda records: find_high_shares(records.bursts),
+    Check(
+        "night",
+        N_("凌晨参与偏多"),
+        N_("零点到六点之间的投票、附议或评价，占比远高于别处。"),
+        _build_columns(N_("参与方式")),
+    ): lambda records: find_high_shares(records.nights, participation_rules.USUAL_AT_NIGHT),
+}
+WITH_HISTORY = ("unit_price", "reused_photo", "related", "repeated")
+"""These also look outside the audited period. For the others, honest years would dilute a pattern."""
+
+
+def find_leads(records: Records, in_period: Container[str] | None = None) -> dict[str, list[Lead]]:
+    """Return the leads of each flag, largest deviation first."""
+    current = records if in_period is None else records.restrict(in_period)
+    return {
+        check.code: sorted(
+            rule(records if check.code in WITH_HISTORY else current),
+            key=lambda lead: (-(lead.deviation or 0), -len(lead.subjects), lead.subjects, lead.parties),
+        )
+        for check, rule in RULES.items()
+    }

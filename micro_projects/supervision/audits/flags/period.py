@@ -1,0 +1,66 @@
+"""The audited period and the subjects that fall within it."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import NamedTuple
+
+from sqlalchemy import exists, select, true
+
+from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.extensions import db
+from micro_projects.kernel.clock import midnight
+from micro_projects.web.formatting import ZONE
+
+
+class Period(NamedTuple):
+    """The first and last audited days; by default, all time."""
+
+    since: date = date(2000, 1, 1)
+    until: date = date(9000, 1, 1)
+
+    @property
+    def starts_at(self) -> datetime:
+        """Local midnight before the first day."""
+        return midnight(self.since, ZONE)
+
+    @property
+    def ends_at(self) -> datetime:
+        """Local midnight after the last day."""
+        return midnight(self.until, ZONE, 1)
+
+    def includes(self, when: date) -> bool:
+        """Return whether a day or instant falls in the period."""
+        return (
+            self.since <= (when.astimezone(ZONE).date() if isinstance(when, datetime) else when) <= self.until
+        )
+
+
+ALL_TIME = Period()
+
+
+class Located(NamedTuple):
+    """A subject's kind and area, and whether anything was done on it in the period."""
+
+    kind: str
+    path: str
+    active: bool
+
+
+def locate_subjects(period: Period) -> dict[str, Located]:
+    """Return the district's batches, proposals, rounds and projects by code. A project replaces its proposal."""
+    acted = exists().where(
+        JournalEntry.about_id == SubjectRow.id,
+        JournalEntry.at >= period.starts_at,
+        JournalEntry.at < period.ends_at,
+    )
+    query = (
+        select(SubjectRow.id, SubjectRow.code, SubjectRow.kind, SubjectRow.path, SubjectRow.cycle_id)
+        .add_columns((true() if period == ALL_TIME else acted).label("active"))
+        .where(SubjectRow.kind.in_(("cycle", "proposal", "round", "project")))
+        .order_by(SubjectRow.id)
+    )
+    rows = db.session.execute(query).all()
+    cycles = {row.cycle_id for row in rows if row.active and row.kind == "proposal"}
+    active = {row.code for row in rows if row.active or row.id in cycles}
+    return {code: Located(kind, path, code in active) for _, code, kind, path, _, _ in rows}
