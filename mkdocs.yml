@@ -145,6 +145,7 @@ nav:
       - reference/cli.md
       - reference/compatibility.md
       - reference/reports.md
+      - reference/red-flags.md
       - reference/api.md
       - reference/open-data.md
       - reference/round-files.md

@@ -70,6 +70,7 @@ _OTHERS = {
     "proposals.promise_kind": "SELECT 'consent'",
     "deliberation.opinion_kind": "SELECT 'price'",
     "number": "SELECT 1",
+    "flag": "SELECT 'hasty'",
     "line": "SELECT 1",
     "oversight.entry": "SELECT id FROM journal {last}",
     "width": "SELECT 640",

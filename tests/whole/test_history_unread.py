@@ -50,11 +50,10 @@ def test_the_sitemap_walks_through_no_keys():
     assert "SCAN notice" not in steps
 
 
-def test_the_flags_begin_with_the_last_hours_the_newest_quotations_and_the_denied_lines(clock):
+def test_the_flags_find_seconds_and_denied_lines_by_index(clock):
     window = flag_queries.Window(1, "FT-LH-2026", clock.now())
-    assert "ix_journal_at (at>? AND at<?)" in plan(lambda: flag_queries.counts(["QH/"], [window]))
+    assert "SCAN journal" not in plan(lambda: flag_queries.counts(["QH/"], [window]))
     steps = plan(lambda: money_queries.money(["QH/"], clock.now()))
-    assert "SCAN quotation\n" not in steps
     assert steps.count("SCAN bank_line") == 1
 
 

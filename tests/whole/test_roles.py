@@ -43,7 +43,8 @@ LOGINS = (
 COUNTED = ("", "resident01", "council01", "moderator", "worker1", "officer", "auditor", "admin")
 """Whose questions are counted."""
 MORE = {
-    "audits.desk": 13,  # one statement for each group of red flags
+    "audits.desk": 27,  # one statement for each group of red flags
+    "audits.show_flag": 16,
     "front.desk": 40,
     "letters.inbox": 40,  # begins with the task list
     "front.community": 12,  # as the home page, with its staff, forums and headline counts

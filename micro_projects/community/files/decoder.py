@@ -124,6 +124,7 @@ def hash_picture(picture: Image.Image) -> str:
     if max(grey.tobytes()) - min(grey.tobytes()) < 8:
         return ""
     views = [ImageOps.crop(grey, round(side * margin)) for margin in HASH_MARGINS]
+    views += [grey.crop((0, 0, side, round(side * kept))) for kept in (0.95, 0.9)]  # a date stamp cut off
     return " ".join(_compute_phash(view) for view in (*views, ImageOps.mirror(grey)))
 
 

@@ -28,6 +28,9 @@ from micro_projects.web.forms import Form
 
 # From supervision.audits.flags.queries
 
+LOOKED_AT, ROUNDS, MONEY_LOOKED_AT, PAIRS_LOOKED_AT = 500, 200, 1_500, 5_000
+"""Former limits on the rows read; the flags now read all."""
+
 
 def packs(paths: Sequence[str]) -> dict[int, Pack]:
     """Return the cycle rules, by cycle id, for the areas under `paths`."""

@@ -6,6 +6,7 @@ ACTS = {
     "audits.read": ANYONE,
     "audit.read": role("auditor"),
     "audit.unmask": role("auditor"),
+    "audit.examine_flag": role("auditor"),
     "audit.open": role("auditor"),
     "audit.extend": role("auditor"),
     "audit.sample": role("auditor"),

@@ -83,7 +83,7 @@ def test_the_auditor_sees_flags_with_figures(works: Watched, client) -> None:
     assert "贴着上限南段" not in page
     assert "另一件事" not in page  # many ask for all there is
     assert "FT-LH-2026-C1" in page  # never reported on the board
-    assert len(seen) <= 13, "\n".join(s[:150] for s in seen)
+    assert len(seen) <= 26, "\n".join(s[:150] for s in seen)
 
 
 def test_an_auditor_of_another_place_sees_nothing_of_it(works: Watched, client) -> None:
@@ -117,19 +117,14 @@ def test_a_desk_that_is_not_everything_says_so_and_leads_down(works: Watched, cl
     works.drawn()
     works.pass_days(10)
     signed_in(client, "auditor")
-    assert "本页只列出部分结果" not in text(client.get("/audit"))
-    monkeypatch.setattr(flag_rules, "MOST", 1)
-
-    def offered(address: str) -> list[str]:
-        page = text(client.get(address))
-        assert "只查了最新的1次提案征集" in page
-        assert "这项检查只列出1处" in page
-        return re.findall(r'href="/audit\?place=([\w-]+)"', page)
-
-    assert offered("/audit") == ["FT"]
-    assert offered("/audit?place=FT") == ["FT-LH", "FT-XM"]
-    assert offered("/audit?place=FT-LH") == []
-    assert "固定的17项检查没有疑点" in text(client.get("/audit?place=FT-XM"))
+    assert 'href="/audit/flags/late"' not in text(client.get("/audit"))
+    monkeypatch.setattr(flag_rules, "MOST", 0)
+    page = text(client.get("/audit"))
+    assert 'href="/audit/flags/late"' in page
+    assert "FT-LH-2026-C1" in text(client.get("/audit/flags/late"))
+    assert "FT-LH-2026-C1" not in text(client.get("/audit/flags/late?until=2025-12-31"))
+    assert re.findall(r'<option value="([\w-]+)"', page) == ["QH", "FT", "FT-LH", "FT-XM"]
+    assert "固定的46项检查没有疑点" in text(client.get("/audit?place=FT-XM"))
     assert client.get("/audit?place=nowhere").status_code == 404
 
 

@@ -22,6 +22,7 @@ WORDS = talking_acts.WORDS | {
     "audit.resume": N_("收回报告草稿"),
     "audit.sample": N_("审计抽样"),
     "audit.set_follow_up": N_("定后续检查的日期"),
+    "audit.examine_flag": N_("记录疑点核查情况"),
     "audit.unmask": N_("审计员查看实名"),
     "audit.write_paper": N_("写审计底稿"),
     "ballot.cast": N_("投票"),
