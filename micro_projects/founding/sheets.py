@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from micro_projects.compat.tuples import unpacks_until
 from micro_projects.founding import blocks, lines, words
 from micro_projects.founding.columns import COLUMNS
 from micro_projects.founding.plan import Line, Remark
@@ -114,6 +115,7 @@ class Listed(NamedTuple):
     read: Read
 
 
+@unpacks_until("unread")
 class Rows(NamedTuple):
     """A workbook's rows by table, with notes on skipped content and cell errors."""
 
