@@ -7,6 +7,7 @@ from datetime import timedelta
 from io import BytesIO
 
 import pytest
+from markupsafe import Markup
 from pypdf import PdfReader
 
 from makers import counter
@@ -171,7 +172,9 @@ def test_an_empty_form_names_all_that_is_missing_at_once(story: Story, client: C
     client.post("/sign-in", data={"login": "ｒｅｓｉｄｅｎｔ０１", "password": PASSWORD, "next": ""})
     page = client.post("/c/FT-LH/2026/proposals/new", data={"go_on": "1"})
     assert page.status_code == 422
-    assert page.text.count("请填写这一项") == 2 * 3, "in the list above, and at each field"
+    assert Markup(page.text).striptags().count("请填写这一项") == 2 * 3, (
+        "in the list above, and at each field"
+    )
     assert page.text.count("请写一个标题") == 2
 
 

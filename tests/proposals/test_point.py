@@ -153,7 +153,9 @@ def test_the_list_shows_who_lies_where(client: Client, story: Story) -> None:
     page = client.get("/c/FT-LH/2026/proposals").text
     assert page.count('class="map-dot"') == 1
     assert f'<a class="map-dot" href="/proposals/{here.code}">' in page
-    assert page.index("没有标在地图上") < page.index(f'href="/proposals/{nowhere.code}"')
+    unmarked = page.partition("没有标在地图上")[2].partition("</ul>")[0]
+    assert f'href="/proposals/{nowhere.code}"' in unmarked
+    assert here.code not in unmarked
     sign_in(client, "resident03")
     assert client.get(f"/proposals/{here.code}/point").status_code == 403
     assert client.post(f"/proposals/{here.code}/point", data={"grid": "FT-LH-G2"}).status_code == 403

@@ -90,7 +90,7 @@ def test_a_cycle_waits_for_its_notice_and_appeals() -> None:
 def test_every_state_and_step_has_its_words() -> None:
     assert set(ANSWERS_NOW) == set(STATES) == MACHINE.states
     grouped = [state for _, states in GROUPS.values() for state in states]
-    assert sorted(grouped) == sorted(MACHINE.states - {"draft"})
+    assert sorted(grouped) == sorted(MACHINE.states - {"draft", "pooled"})  # the pool has its own list
     assert {f"proposal.{s.act}" for s in MACHINE.steps} <= set(STEPS)
 
 

@@ -11,8 +11,10 @@ import sqlalchemy as sa
 
 from makers import cycles as cycle_makers
 from makers.projects import Works
+from micro_projects.community.journal.actions import apply_transition
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.rules import MACHINE
 from micro_projects.disclosure.log import standing
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.funds import checks, queries
@@ -73,7 +75,9 @@ class TestCarryOver:
     def test_the_years_end_says_so(self, carrying: int, clock: ManualClock, client: Client) -> None:
         clock.forward(timedelta(days=365))
         with begin_write() as now:
-            standing.cycle_ended(cycles.by_id(carrying), CLOCK_ACTOR, now)
+            cycle = cycles.by_id(carrying)
+            apply_transition(cycle, MACHINE, "end", by=CLOCK_ACTOR, at=now)
+            standing.cycle_ended(cycle, CLOCK_ACTOR, now)
         assert "按实施细则的比例结转下年" in client.get("/log/QH/entries").text
 
     def test_it_waits_for_the_next_year_to_open(
