@@ -84,7 +84,8 @@ def test_what_a_row_names_since_the_store_was_listed_stays(inside, founded, cloc
     late, left = (prepare(BytesIO(PDF)) for _ in range(2))
     for one in (late, left):
         aged(one.token, 25)
-    [job], place = jobs.JOBS, founded.place()
+    [job] = (one for one in jobs.JOBS if one.name == "files.sweep")
+    place = founded.place()
     listed = job.ahead(Due("", clock.now()))
     with begin_write() as now:
         actions.attach_file(founded.actor("worker1", now), late, None, place.id, place.path, "报价单", now)
