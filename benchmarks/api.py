@@ -1,26 +1,28 @@
-"""API lists beside the matching pages. Targets: no more CPU than the page; constant queries."""
+"""API lists beside the matching pages, on the demo district. Targets: no more CPU than the page; constant queries."""
 
 from __future__ import annotations
 
 import statistics
 import time
+from pathlib import Path
+from tempfile import TemporaryDirectory
 
-from filled import COMMUNITY, DATABASE, Size, fill
 from flask import Flask
 from pages import application
 
-from machine import progress, table
-from support import ballot, rundir
-from support.databases import Databases
+from machine import table
+from micro_projects.db.engine import create_engine
+from micro_projects.demo import snapshot
+from micro_projects.ops import migrations
 from support.statements import counted
 
-SIZE = Size(40, people=100, proposals=60, ballots=10)
+COMMUNITY = "FT-LH"
 WARM_UP, RUNS = 5, 40
 PAIRS = {
     "/communities": "/",
     f"/batches?community={COMMUNITY}": f"/c/{COMMUNITY}",
     f"/proposals?batch={COMMUNITY}-2025": f"/c/{COMMUNITY}/2025/proposals",
-    f"/proposals/{COMMUNITY}-2026-001/comments": f"/proposals/{COMMUNITY}-2026-001/discussion",
+    f"/proposals/{COMMUNITY}-2025-001/comments": f"/proposals/{COMMUNITY}-2025-001/discussion",
     f"/sessions?community={COMMUNITY}": f"/c/{COMMUNITY}/sessions",
     f"/notices?community={COMMUNITY}": f"/c/{COMMUNITY}/notices",
     f"/rounds?batch={COMMUNITY}-2025": f"/c/{COMMUNITY}/2025/rounds",
@@ -50,17 +52,13 @@ def compare_lists(app: Flask) -> str:
 
 
 def main() -> None:
-    """Fill a district and compare its lists."""
-    folder = rundir.make(on_disk=True)
-    home = folder / "home"
-    try:
-        progress("filling a district")
-        home.mkdir()
-        fill(Databases(folder), folder, home, SIZE)
+    """Unpack the demo district and compare its lists."""
+    with TemporaryDirectory() as folder:
+        home = Path(folder)
+        at, url = snapshot.unpack(home), f"sqlite:///{home / snapshot.DATABASE}"
+        migrations.upgrade(create_engine(url))
         print(f"CPU in ms, minimum / median / maximum of {RUNS} requests after {WARM_UP} to warm up.\n")
-        print(compare_lists(application(f"sqlite:///{home / DATABASE}", home, ballot.opened(folder))))
-    finally:
-        rundir.remove(folder)
+        print(compare_lists(application(url, home, at)))
 
 
 if __name__ == "__main__":

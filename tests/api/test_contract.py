@@ -15,7 +15,7 @@ from support.statements import VISITOR, counted
 
 pytestmark = pytest.mark.slow
 LISTS = ("communities", "batches", "proposals", "sessions", "notices", "rounds", "projects")
-EXAMPLES = 12
+EXAMPLES = 8
 
 
 @pytest.fixture

@@ -12,6 +12,7 @@ from micro_projects.api.models import ApiRequest
 from micro_projects.deliberation.conduct import review_actions
 from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.extensions import db
+from micro_projects.proposals.points import queries as points
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 from support.api import IDEA
@@ -33,7 +34,10 @@ def test_a_proposal_with_a_photo_appears_on_the_pages(story, connect, client):
     assert "file" in api.post("/photos", status=422, data={"file": (BytesIO(b"text"), "a.jpg")})["errors"]
     body = IDEA | {"photos": [upload_photo(api)], "estimate_fen": 123456, "kind": "works"}
     assert "photos" in connect("resident02").post("/proposals", body, 422)["errors"]
-    created = api.post("/proposals", body)
+    off_map = api.send("POST", "/proposals", json=body | {"position": {"longitude": 0, "latitude": 0}})
+    assert off_map.json["type"].endswith(":point_off_map")
+    created = api.post("/proposals", body | {"position": {"longitude": 114.503, "latitude": 21.9065}})
+    assert points.newest(db.session.scalar(select(Proposal.id))).grid == "FT-LH-G1"
     assert IDEA["wish"] in client.get(created["url"]).text
     read = connect().get(f"/proposals/{created['code']}")
     assert (

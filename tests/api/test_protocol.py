@@ -5,7 +5,9 @@ from datetime import timedelta
 
 import pytest
 
+from makers.ledgers import FINISHED, import_rows
 from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.preview import publish
@@ -67,11 +69,14 @@ def test_a_phone_number_in_json_cannot_reach_the_public_log(app, story):
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_lists_filter_by_community(voting, connect, founded):
+def test_lists_filter_by_community(voting, connect):
     api = connect()
-    for name, count in {"batches": 1, "proposals": 3, "sessions": 0, "rounds": 1, "projects": 0}.items():
+    import_rows(CLOCK_ACTOR, FINISHED)
+    (imported,) = api.get("/projects?state=imported")["items"]
+    assert api.get(f"/projects/{imported['code']}")["approved_fen"] == 12_500_000
+    for name, count in {"batches": 1, "proposals": 3, "sessions": 0, "rounds": 1, "projects": 1}.items():
         assert len(api.get(f"/{name}?community=FT-LH")["items"]) == count
-        assert api.get(f"/{name}?community={founded.other.code}")["items"] == []
+        assert api.get(f"/{name}?community=FT-XM")["items"] == []
     assert api.get("/notices?community=FT-LH&limit=1")["next_cursor"]
     assert [item["title"] for item in api.get("/proposals?q=照明&batch=FT-LH-2026")["items"]] == ["夜间照明"]
     assert api.get("/proposals?q=%25")["items"] == api.get("/proposals?state=pooled")["items"] == []

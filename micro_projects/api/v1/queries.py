@@ -44,14 +44,16 @@ def get_batch(code: str) -> Cycle:
     )
 
 
-def _select_subjects(model: Any, *columns: Any) -> Statement:
+def _select_subjects(model: Any, query: Query, *columns: Any) -> Statement:
     """Select what all subjects of one kind have, and `columns`."""
-    return (
+    statement = (
         select(SubjectRow.id, SubjectRow.code, Place.code.label("community"), model.state, *columns)
         .join_from(SubjectRow, model, model.id == SubjectRow.id)
         .join(Place, Place.id == SubjectRow.place_id)
-        .where(SubjectRow.kind == model.KIND)
     )
+    # The filters' indexes need the kind. Without a filter it would make SQLite sort every subject of that kind.
+    filtered = query.keys() & {"community", "batch", "code"}
+    return statement.where(SubjectRow.kind == model.KIND) if filtered else statement
 
 
 def _filter(statement: Statement, table: Any, query: Query) -> Statement:
@@ -86,7 +88,7 @@ def list_communities(query: Query) -> Sequence[Place]:
 
 def list_batches(query: Query) -> Rows:
     """Return a page of opened batches with their phases."""
-    statement = _select_subjects(Cycle, Cycle.year, Cycle.batch.label("number"))
+    statement = _select_subjects(Cycle, query, Cycle.year, Cycle.batch.label("number"))
     rows = _load_newest(statement.where(Cycle.pack_hash.is_not(None)), query)
     phases = defaultdict(list)
     of_page = select(Phase).where(Phase.cycle_id.in_([row["id"] for row in rows]))
@@ -98,7 +100,7 @@ def list_batches(query: Query) -> Rows:
 def list_proposals(query: Query) -> Rows:
     """Return a page of public proposals."""
     shown = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.version)
-    statement = _select_subjects(Proposal, *shown, photos.first(Proposal.id).label("photo"))
+    statement = _select_subjects(Proposal, query, *shown, photos.first(Proposal.id).label("photo"))
     if "batch" in query:  # a pooled proposal belongs to no batch yet
         statement = statement.where(Proposal.number.is_not(None))
     if query.get("q"):
@@ -109,7 +111,7 @@ def list_proposals(query: Query) -> Rows:
 def list_sessions(query: Query) -> Rows:
     """Return a page of council sessions."""
     return _load_newest(
-        _select_subjects(CouncilSession, CouncilSession.starts_at, CouncilSession.venue), query
+        _select_subjects(CouncilSession, query, CouncilSession.starts_at, CouncilSession.venue), query
     )
 
 
@@ -122,7 +124,7 @@ def list_agenda(session_id: int) -> Sequence[AgendaItem]:
 def list_rounds(query: Query) -> Rows:
     """Return a page of voting rounds."""
     shown = (Round.number, Round.resolve_by, Round.budget, Round.currency, Round.opens_at, Round.closes_at)
-    return _load_newest(_select_subjects(Round, *shown, Round.imported).where(~HALF_IMPORTED), query)
+    return _load_newest(_select_subjects(Round, query, *shown, Round.imported).where(~HALF_IMPORTED), query)
 
 
 def list_notices(query: Query) -> Rows:
@@ -140,6 +142,7 @@ def list_projects(query: Query) -> Rows:
     photo, line = photos.first(Project.proposal_id).label("photo"), ImportedProject
     own = _select_subjects(
         Project,
+        query,
         Project.title,
         Project.kind,
         Project.approved,
