@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from typing import Any
+from urllib.parse import urlencode
 
 from flask import redirect, render_template, request, url_for
 
@@ -54,4 +55,5 @@ def redirect_pool_code() -> Any:
     current = queries.find_current_code(code)
     if current is None or current == code or request.endpoint is None:
         return None
-    return redirect(url_for(request.endpoint, **{**arguments, "code": current}), 308)
+    url, query = url_for(request.endpoint, **{**arguments, "code": current}), urlencode(request.args)
+    return redirect(f"{url}?{query}" if query else url, 308)
