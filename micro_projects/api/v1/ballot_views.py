@@ -12,7 +12,7 @@ from micro_projects.api.authentication import require_token
 from micro_projects.api.blueprint import v1
 from micro_projects.api.errors import reject_fields
 from micro_projects.api.idempotency import get_key, hash_with_token, write_once
-from micro_projects.api.v1.schemas import Choice, Code, describe
+from micro_projects.api.v1.schemas import Choice, Code, describe, describe_text
 from micro_projects.kernel.text import clean_line
 from micro_projects.voting.ballots.forms import WORD, Page, Sent
 from micro_projects.voting.counting import Ballot
@@ -29,9 +29,7 @@ class NewBallot(Schema):
     points = fields.List(
         fields.Integer(strict=True), load_default=list, **describe("On a points ballot, one for each choice.")
     )
-    word = fields.String(
-        load_default="", metadata={"maxLength": WORD, "description": "The voter's check word."}
-    )
+    word = fields.String(load_default="", **describe_text(WORD, "The voter's check word."))
 
 
 class Receipt(Schema):

@@ -13,7 +13,7 @@ from micro_projects.api.blueprint import v1
 from micro_projects.api.idempotency import write_once
 from micro_projects.api.v1 import queries
 from micro_projects.api.v1.paging import PageQuery, build_page, define_page, read_cursor
-from micro_projects.api.v1.schemas import Choice, Created, PhotoUrl, build_url, describe
+from micro_projects.api.v1.schemas import Choice, Created, PhotoUrl, build_url, describe, describe_text
 from micro_projects.api.v1.uploads import UploadId, load_photo
 from micro_projects.api.validation import as_submission, require_valid
 from micro_projects.deliberation.conduct import review_actions, review_queries
@@ -46,7 +46,7 @@ CommentPage = define_page(Comment)
 class NewReply(Schema):
     """A reply to a comment."""
 
-    text = fields.String(required=True, metadata={"maxLength": rules.LONGEST})
+    text = fields.String(required=True, **describe_text(rules.LONGEST))
 
 
 class NewComment(NewReply):

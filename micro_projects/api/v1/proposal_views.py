@@ -26,6 +26,7 @@ from micro_projects.api.v1.schemas import (
     StateLabel,
     build_url,
     describe,
+    describe_text,
     read_position,
 )
 from micro_projects.api.v1.uploads import UploadId, load_photos
@@ -99,7 +100,7 @@ class NewProposal(Schema):
         """The text fields are declared once, for pages and API."""
 
         include = {
-            name: fields.String(required=spec.needed, metadata={"maxLength": spec.most})
+            name: fields.String(required=spec.needed, **describe_text(spec.most))
             for name, spec in SAID.items()
         }
 

@@ -18,6 +18,7 @@ from micro_projects.api.v1.schemas import (
     Position,
     build_url,
     describe,
+    describe_text,
     read_position,
 )
 from micro_projects.api.v1.uploads import UploadId, load_photo
@@ -34,9 +35,7 @@ from micro_projects.web.context import get_actor
 
 
 class _Report(Schema):
-    text = fields.String(
-        required=True, metadata={"maxLength": rules.LONGEST, "description": "Becomes public."}
-    )
+    text = fields.String(required=True, **describe_text(rules.LONGEST, "Becomes public."))
     photo = UploadId()
 
 

@@ -19,6 +19,13 @@ def describe(text: str) -> dict[str, Any]:
     return {"metadata": {"description": text}}
 
 
+def describe_text(limit: int, text: str = "") -> dict[str, Any]:
+    """Describe a text field. Its limit is no ``maxLength``, because the form counts after cleaning the text."""
+    return describe(
+        f"{text} At most {limit} characters, not counting invisible ones and extra spaces.".strip()
+    )
+
+
 def build_url(endpoint: str, **values: Any) -> str:
     """Return an absolute URL under the configured address."""
     return f"{current_app.extensions['settings'].base_url}{url_for(endpoint, **values)}"
@@ -41,9 +48,23 @@ class Choice(fields.String):
 
 
 class Flag(fields.Boolean):
-    """A JSON boolean; strings such as "yes" are refused."""
+    """A JSON boolean; 1 and "yes" are refused."""
 
-    truthy, falsy = {True}, {False}
+    def _deserialize(self, value: Any, *args: Any, **kwargs: Any) -> bool:
+        """Return the value if it is a boolean."""
+        if not isinstance(value, bool):
+            raise self.make_error("invalid")
+        return value
+
+
+class Degrees(fields.Float):
+    """A JSON number; numeric strings are refused."""
+
+    def _deserialize(self, value: Any, *args: Any, **kwargs: Any) -> float:
+        """Return the value if it is a finite number."""
+        if isinstance(value, str):
+            raise self.make_error("invalid")
+        return super()._deserialize(value, *args, **kwargs)
 
 
 class StateLabel(fields.Function):
@@ -76,8 +97,8 @@ class PhotoUrl(fields.String):
 class Position(Schema):
     """A point on the community's map."""
 
-    longitude = fields.Float(required=True, validate=Range(-180, 180), **describe("Degrees, WGS 84."))
-    latitude = fields.Float(required=True, validate=Range(-90, 90))
+    longitude = Degrees(required=True, validate=Range(-180, 180), **describe("Degrees, WGS 84."))
+    latitude = Degrees(required=True, validate=Range(-90, 90))
 
 
 def read_position(body: Mapping[str, Any]) -> tuple[int, int] | None:
