@@ -9,6 +9,7 @@ import threading
 from collections.abc import Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, ExitStack
+from dataclasses import replace
 from datetime import datetime
 from hashlib import sha256
 from itertools import chain
@@ -108,7 +109,7 @@ def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
             continue
         one.tries += 1
         one.next_at = rules.next_try(one.tries, at) or at
-        message = composed(one, lines[one.id], base_url, code)
+        message = _add_template(composed(one, lines[one.id], base_url, code), lines[one.id], code, one.at)
         taken.append(_Taken(one.id, one.channel, to or addresses.get(one.id, ""), message, bool(code)))
     _note_codes(due, at)
     return taken
@@ -219,17 +220,16 @@ def composed(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = ""
         lines[0]["facts"]["code"], lines[0]["url"] = grouped, f"{lines[0]['url']}#{grouped}"
     texts = [(format_message(str(line["msgid"]), line["facts"], "zh"), str(line["url"])) for line in lines]
     what = _(_CODE) if code else " ".join(texts[0][0].split())[:60]
-    template, variables = template_rules.choose_template(lines, code, one.at, ZONE)
-    return Message(
-        _known_by(one),
-        _(_SUBJECT) % {"what": what},
-        _fitted(one.channel, texts, base_url),
-        template,
-        variables,
-        summary=what,
-        url=base_url + (texts[0][1] if len(texts) == 1 and texts[0][1] else "/letters"),
-        time=f"{one.at.astimezone(ZONE):%Y-%m-%d %H:%M}",
-    )
+    url = base_url + (texts[0][1] if len(texts) == 1 and texts[0][1] else "/letters")
+    text = _fitted(one.channel, texts, base_url)
+    return Message(_known_by(one), _(_SUBJECT) % {"what": what}, text, summary=what, url=url)
+
+
+def _add_template(message: Message, lines: Sequence[Line], code: str, queued_at: datetime) -> Message:
+    """Add what the providers of approved templates need."""
+    template, variables = template_rules.choose_template(lines, code, queued_at, ZONE)
+    time = f"{queued_at.astimezone(ZONE):%Y-%m-%d %H:%M}"
+    return replace(message, template=template, variables=variables, time=time)
 
 
 def _fitted(channel: str, texts: Sequence[tuple[str, str]], base_url: str) -> str:

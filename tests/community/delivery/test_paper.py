@@ -92,7 +92,7 @@ def test_whose_number_is_refused_hears_on_paper(client, story, provider):
     provider.answers += [400] * 9
     sent(story)
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
-    assert "4 人还不知道" in client.get(AT).text
+    assert "5 人还不知道" in client.get(AT).text, "including the account holder whose SMS failed"
     assert "9-902" in words(pressed(client))
 
 
