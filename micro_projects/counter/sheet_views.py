@@ -19,7 +19,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import seconding_queries, sheet_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker
-from micro_projects.proposals.proposal.rules import NO_PROPOSAL
+from micro_projects.proposals.proposal.rules import NO_PROPOSAL, OPEN_TO_SUPPORT
 from micro_projects.web.access import NOT_ALLOWED, allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
@@ -86,6 +86,7 @@ def _page(
         "counter/sheet.html",
         place=community,
         p=proposal,
+        is_open=proposal.state in OPEN_TO_SUPPORT,
         needed=proposals.cycle_of(proposal).pack.seconders,
         typed=typed,
         read=read,

@@ -200,6 +200,8 @@ def test_a_sheet_of_thirty_names_is_entered_in_one_act(client, story):
     facts = db.session.scalars(select(JournalEntry.facts).where(JournalEntry.act == "proposal.support")).all()
     assert len(facts) == 30
     assert all('"paper":1' in one for one in facts)
+    assert 'name="names"' in client.get(sheet).text, "support stays open"
+    assert client.post(sheet, data={"names": "", "entry": [of(70)[0].code], "enter": "1"}).status_code == 303
 
 
 def test_of_two_who_fit_a_line_the_other_is_not_ticked_when_one_has_seconded(client, story):

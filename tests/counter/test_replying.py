@@ -43,7 +43,7 @@ def test_a_worker_who_did_not_answer_enters_her_reply(
     here: Neighbourhood, visits: Visits, entry: RollEntry
 ) -> None:
     counter, person = f"/c/FT-LH/counter/{entry.code}", entry.person_id
-    form = visits.opens("worker1", counter).link("/c/FT-LH/matters/new")
+    form = visits.opens("worker1", counter).link("/c/FT-LH/matters/new?resident=")
     at = visits.presses("worker1", form, "/matters/new", text="井盖缺失").path
     db.session.rollback()
     matter = here.answer(queries.matter(at.rpartition("/")[2]), "worker1")
