@@ -158,14 +158,9 @@ class Raise(AttachmentForm):
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
     amount = MoneyField(_l("涉及金额"))
-    office = SelectField(
-        _l("责任方"),
-        choices=[SelectChoice(key, _l(label)) for key, label in OFFICES.items()],
-        default=ANY_HANDLER,
-    )
+    office = SelectField(_l("责任方"), default=ANY_HANDLER)
     others = SelectMultipleField(
         _l("还要谁分别答复"),
-        choices=[SelectChoice(key, _l(label)) for key, label in OFFICES.items() if key != ANY_HANDLER],
         widget=ListWidget(prefix_label=False),
         option_widget=CheckboxInput(),
     )
@@ -194,6 +189,8 @@ class Raise(AttachmentForm):
             )
             for key in severities
         ]
+        self.office.choices = [SelectChoice(key, _l(label).capitalize()) for key, label in OFFICES.items()]
+        self.others.choices = [choice for choice in self.office.choices if choice.value != ANY_HANDLER]
         if not holds:
             del self.hold
 

@@ -187,7 +187,7 @@ def _build_answer_form(one: Finding, submitted: Any) -> forms.Answer | None:
     if not offices:
         return None
     form: forms.Answer = _own(submitted, forms.Answer)
-    form.office.choices = [SelectChoice(office, _(OFFICES[office])) for office in offices]
+    form.office.choices = [SelectChoice(office, _(OFFICES[office]).capitalize()) for office in offices]
     return form
 
 
