@@ -144,8 +144,8 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
     `form` and `refused` redisplay a failed submission.
     """
     who = get_actor_or_none()
-    answers = findings.list_answers(one.id) if one.answers else []
-    reviews = findings.list_reviews(one.id) if one.answers or one.dropped else []
+    answers = findings.list_answers(one.id)
+    reviews = findings.list_reviews(one.id)
     recoveries = recovery_queries.list_recoveries(one.id)
     recovered = Money.sum(amount for amount, _posting, stands in recoveries if stands)
     record_version(one.rounds)
