@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from micro_projects.cycles.pack import KINDS as KINDS_OF_PROPOSAL
+from micro_projects.cycles.pack import PROCEDURES
 from micro_projects.cycles.pack_rules import RESOLVE_BY, RULES, UNITS
 from micro_projects.cycles.rules import PHASES
 from micro_projects.kernel.disclosure import DisclosureKind
@@ -26,8 +27,10 @@ KINDS = (
 CODES = {
     "kind": KINDS_OF_PROPOSAL,
     "phase": PHASES,
+    "procedure": {"simplified": PROCEDURES[True], "standard": PROCEDURES[False]},
     "resolve_by": RESOLVE_BY,
     "rule": RULES,
+    "simplified_resolve_by": RESOLVE_BY,
     "unit": UNITS,
 }
 """Labels for the codes in these entries' facts, by fact key (`kernel.disclosure.Codes`)."""

@@ -90,6 +90,7 @@ CODES = {
     "ground": grounds.NEGATIVE_LIST | grounds.LEGAL_GROUNDS,
     "held_by": {"council": N_("居民议事会"), "officer": N_("街道"), "district": N_("区")},
     "level": condition_rules.LEVELS,
+    "notice.kind": {"": N_("没有填写")},
     "outcome": STATES,
     "proposal.became": STATES,
     "proposal.was": STATES,
