@@ -13,8 +13,8 @@ from support.statements import counted
 
 ONLY_LOOKS = """
 founding.check founding.check_added founding.check_typed neighbourhood.where people.import_roll_post places.look_at_map
-projects.contract_text voting.code_step voting.find_at_booth voting.find_for_letter voting.look_up voting.paper_find
-voting.paper_upload_check voting.review voting.simulate
+projects.contract_text projects.upload_ledger voting.code_step voting.find_at_booth voting.find_for_letter
+voting.look_up voting.paper_find voting.paper_upload_check voting.review voting.simulate
 """
 """Endpoints that show the same again and write nothing without confirmation."""
 HANDS_OUT_A_FILE = """
