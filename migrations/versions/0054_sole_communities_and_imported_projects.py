@@ -1,4 +1,4 @@
-"""sole communities and imported projects."""
+"""Add communities without a district, resident invitations and imported projects."""
 
 from __future__ import annotations
 

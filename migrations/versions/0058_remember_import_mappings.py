@@ -1,4 +1,4 @@
-"""remember import mappings."""
+"""Remember how imported tables were mapped."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""pooled proposal points."""
+"""Let a pooled proposal be placed on the map."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""red flag examinations."""
+"""Add perceptual hashes of photos and notes on red flags."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""api tokens."""
+"""Add API tokens and idempotency keys."""
 
 from __future__ import annotations
 

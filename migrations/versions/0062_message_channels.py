@@ -1,4 +1,4 @@
-"""message channels."""
+"""Add channel states, SMS codes and delivery receipts."""
 
 from __future__ import annotations
 

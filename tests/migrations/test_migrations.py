@@ -57,8 +57,20 @@ def test_checks_are_those_of_the_models(engine, databases, database_kind):
     with made.begin() as connection:
         Base.metadata.create_all(connection)
     assert checks(engine) == checks(made)
+    assert read_indexes(engine) == read_indexes(made)
     assert listed_values(engine) == listed_values(made)
     made.dispose()
+
+
+def read_indexes(engine):
+    """Return the SQL of the partial indexes, whose conditions Alembic does not compare."""
+    query = (
+        "SELECT sql FROM sqlite_master WHERE type = 'index' AND sql IS NOT NULL"
+        if engine.dialect.name == "sqlite"
+        else "SELECT indexdef FROM pg_indexes WHERE schemaname = 'public'"
+    )
+    with engine.connect() as connection:
+        return {sql for (sql,) in connection.exec_driver_sql(query) if " WHERE " in sql}
 
 
 def listed_values(engine):

@@ -130,6 +130,7 @@ def test_going_back_to_a_version_that_knows_none_is_refused(bank: Bank, database
     stamp(database_url)
     with pytest.raises(ValueError, match="was struck"):
         migrations.downgrade(db.engine, "0041")
+    migrations.upgrade(db.engine)  # the steps before the refused one were taken
     assert "已冲销" in read(bank, "", f"{MONEY}/strikes")
 
 
