@@ -11,7 +11,7 @@ from flask import current_app
 from sqlalchemy import ColumnElement, Row, Select, case, exists, func, select, true
 
 from micro_projects.community.delivery.models import Announcement, DeliveryChoice, Dispatch
-from micro_projects.community.delivery.rules import ASKED, STUCK_AFTER, TEST, replaces
+from micro_projects.community.delivery.rules import ANNOUNCED, ASKED, BEGAN, STUCK_AFTER, TEST, replaces
 from micro_projects.community.letters.models import Letter
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
@@ -272,11 +272,20 @@ def counts(since: datetime, paths: Sequence[str] | None = None) -> list[Counted]
 def given_up(
     since: datetime, limit: int, paths: Sequence[str] | None = None
 ) -> Sequence[tuple[Dispatch, str | None]]:
-    """Return undeliverable messages with their recipients' public names, newest first."""
+    """Return undeliverable messages with their recipients' public names, newest first.
+
+    Voting reminders are left out: being sent one shows that a person has not voted.
+    """
+    is_reminder = exists().where(
+        Announcement.but != "",
+        ~Announcement.key.endswith(f"-{BEGAN}"),  # the first call goes out as voting opens
+        Dispatch.person_id.is_not(None),
+        Dispatch.said.contains(f'"{ANNOUNCED}":"' + Announcement.key + '"'),
+    )
     query = (
         select(Dispatch, Person.public_name)
         .outerjoin(Person, Person.id == Dispatch.person_id)
-        .where(Dispatch.state == "given_up", Dispatch.at >= since, match_areas(paths))
+        .where(Dispatch.state == "given_up", Dispatch.at >= since, match_areas(paths), ~is_reminder)
         .order_by(Dispatch.at.desc(), Dispatch.id.desc())
         .limit(limit)
     )

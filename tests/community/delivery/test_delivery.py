@@ -6,7 +6,15 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from micro_projects.community.delivery import actions, adapters, paper_queries, rules, sending
+from micro_projects.community.delivery import (
+    actions,
+    adapters,
+    paper_queries,
+    queries,
+    rules,
+    sending,
+    undelivered,
+)
 from micro_projects.community.delivery.models import Announcement, Dispatch
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters import hooks
@@ -252,7 +260,7 @@ def test_who_chose_nothing_hears_at_once_of_a_meeting_to_come(story, provider, d
     assert len(provider.sms) == told
 
 
-def test_a_reminder_on_paper_does_not_tell_who_voted_of_those_whose_number_is_refused(story, provider, clock):
+def test_a_failed_reminder_does_not_tell_who_voted_of_those_whose_number_is_refused(story, provider, clock):
     with begin_write() as at:
         two = [people.add_person(CLOCK_ACTOR, f"无账号{n}", at, phone=f"1390000000{n}").id for n in range(2)]
         for n, one in enumerate(two):
@@ -270,6 +278,16 @@ def test_a_reminder_on_paper_does_not_tell_who_voted_of_those_whose_number_is_re
     sent(story.app)
     reminder = db.session.query(Announcement).filter(Announcement.key.contains("-ends-")).one()
     assert {one.person_id for one in paper_queries.waiting(reminder, two)} == set(two)
+    failed = (
+        db.session.query(Dispatch)
+        .filter(Dispatch.state == "given_up", Dispatch.said.contains(reminder.key))
+        .all()
+    )
+    assert {one.person_id for one in failed} & set(two) == {two[1]}
+    listed = [one for one, _name in queries.given_up(clock.now() - timedelta(days=30), 5000)]
+    assert sorted(one.person_id for one in listed if one.person_id in two) == two, "the first call alone"
+    slips = undelivered.list_undelivered([story.founded.place().path], clock.now())
+    assert not {one.id for one in failed} & {one.id for one in (*listed, *slips)}
 
 
 @pytest.mark.each_database
