@@ -74,6 +74,8 @@ class Account(Base):
     It starts at random because a restored database reuses person ids.
     """
     closed_at: Mapped[datetime | None]
+    phone_corrected_at: Mapped[datetime | None]
+    """When staff last changed the phone number, at the counter or by import."""
 
 
 class SignInAttempt(Base):

@@ -184,7 +184,7 @@ def test_a_phone_changed_online_recovers_no_account_for_a_week(app, clock, resid
     sign_in(worker)
     token = re.search(r"/requests/([\w-]+)", worker.get("/c/FT-LH/requests").text)[1]
     page = worker.get(f"/c/FT-LH/requests/{token}").text
-    assert "从网上改过手机号" in page
+    assert "改过手机号，打这个电话不能证明是本人" in page
     assert "拨打名册上原有的电话" not in page
     clock.forward(timedelta(days=7, minutes=1))
     assert app.test_client().post("/register", data=said).location.startswith("/activate")

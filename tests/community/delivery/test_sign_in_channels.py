@@ -13,7 +13,10 @@ from makers.visits import Visits
 from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people import actions, queries
 from micro_projects.community.people.requests.actions import take_phone
+from micro_projects.community.people.roll import renewal_actions, renewing
+from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.people.sign_in import sms_rules, two_step_actions, two_step_rules, wechat_client
+from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.server.scheduler import tick
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
@@ -149,6 +152,29 @@ def test_a_newly_changed_number_waits_seven_days(phone, founded, clock):
         take_phone(founded.actor("resident02", at), PHONE, at)
     assert phone.request_code() == ""
     clock.forward(timedelta(days=7))
+    assert phone.enter(phone.request_code()).location == NEXT
+
+
+@pytest.mark.each_database
+@pytest.mark.parametrize("way", ["counter", "import"])
+def test_a_number_changed_by_staff_waits_too_and_the_owner_is_told(phone, visits, founded, clock, way):
+    person = counter.add(visits, phone=counter.NEW_PHONE)
+    counter.open_account(visits, person, "xiulan", PASSWORD)
+    if way == "counter":
+        visits.sends(
+            "worker1", f"/c/FT-LH/roll/{queries.entry_of(person).code}/mend", phone=PHONE, grid="", why=""
+        )
+    else:
+        lines = [RollLine(2, counter.NAME, counter.NUMBER, PHONE, "3-101", None)]
+        renewing.renew(
+            CLOCK_ACTOR, founded.place(), lines, renewal_actions.renew, leave=False, arrivals=lambda _: True
+        )
+    assert "社区改了您账号的手机号" in visits.sees("xiulan", "/letters")
+    clock.forward(timedelta(days=6))
+    assert phone.request_code() == ""
+    details = {"name": counter.NAME, "national_id": counter.NUMBER, "phone": PHONE}
+    assert phone.client.post("/register", data=details).location == "/register/address"
+    clock.forward(timedelta(days=1))
     assert phone.enter(phone.request_code()).location == NEXT
 
 

@@ -17,9 +17,11 @@ from micro_projects.community.people.activation.notifications import (
     NEEDS_CODE,
     NEEDS_WAY_IN,
     PASSWORD_ENDED,
+    PHONE_CORRECTED,
 )
 from micro_projects.community.people.activation.rules import ADDRESSES
 from micro_projects.community.people.models import Account, PersonSecret
+from micro_projects.community.people.requests.rules import NEW_PHONE_WAIT
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.web.i18n.messages import build_message
@@ -158,3 +160,18 @@ def before_new_phones(indexes: Mapping[int, bytes | None], now: datetime) -> lis
     other = [person_id for person_id in ids if person_id not in same]
     end_sent(other, ["phone"], now)
     return other
+
+
+def start_phone_wait(person_ids: Sequence[int], now: datetime) -> None:
+    """Keep phone numbers that staff just changed from opening existing accounts for a while, and notify the owners."""
+    owners: list[int] = []
+    for start in range(0, len(person_ids), _AT_ONCE):
+        owners += db.session.scalars(
+            update(Account)
+            .where(Account.person_id.in_(person_ids[start : start + _AT_ONCE]), Account.password_hash != "")
+            .values(phone_corrected_at=now)
+            .returning(Account.person_id)
+        )
+    if owners:
+        message = build_message(PHONE_CORRECTED, days=NEW_PHONE_WAIT.days, alert=True)
+        people_hooks.notify_people.emit(owners, message, "/account", now, at_once=True)

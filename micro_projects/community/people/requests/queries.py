@@ -30,7 +30,7 @@ def confirmed_by_roll(said: Said, now: datetime) -> int | None:
     code, or None.
 
     A match does not prove identity. Role holders, accounts with two-step verification and accounts whose phone
-    number was just changed online go through staff.
+    number was just changed go through staff.
     """
     person_id = queries.person_with("national_id", said.national_id)
     if (
@@ -46,14 +46,17 @@ def confirmed_by_roll(said: Said, now: datetime) -> int | None:
 
 
 def find_recent_phone_change(person_id: int, now: datetime) -> datetime | None:
-    """Return when the account last changed its own phone number, if that was within `rules.NEW_PHONE_WAIT`."""
+    """Return when anyone last changed an account's phone number, if that was within `rules.NEW_PHONE_WAIT`."""
     query = select(func.max(JournalEntry.at)).where(
         JournalEntry.person_id == person_id,
         JournalEntry.subject_id.is_(None),
         JournalEntry.act == "people.change_phone",
         JournalEntry.at > now - rules.NEW_PHONE_WAIT,
     )
-    return db.session.scalar(query)
+    by_staff = select(Account.phone_corrected_at).where(
+        Account.person_id == person_id, Account.phone_corrected_at > now - rules.NEW_PHONE_WAIT
+    )
+    return max(filter(None, db.session.scalars(query.union_all(by_staff))), default=None)
 
 
 def is_known(person_id: int, said: Said) -> bool:

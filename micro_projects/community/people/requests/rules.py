@@ -38,7 +38,7 @@ FULL = Refusal(
     503,
 )
 NEW_PHONE_WAIT = timedelta(days=7)
-"""How long a phone number changed online proves nothing: anyone at an open session could have entered it."""
+"""How long a changed phone number proves nothing: staff, or anyone at an open session, could enter their own."""
 PHONE_CODE_LIFE = timedelta(minutes=10)
 WRONG_PHONE_CODE = Refusal(
     "phone_code_wrong",

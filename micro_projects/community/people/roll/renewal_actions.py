@@ -162,6 +162,7 @@ def _reseal(of: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> list[
             old = delete(PersonSecret).where(PersonSecret.person_id.in_(ids), PersonSecret.kind == kind)
             db.session.execute(old)
     _secrets(of)
+    ending.start_phone_wait(other, now)
     return other
 
 

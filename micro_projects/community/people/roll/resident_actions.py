@@ -105,7 +105,8 @@ def mend_resident(
         _correct_number(entry, said.national_id, why, now)
     if said.name:
         _rename(entry.person_id, said.name)
-    _seal(entry.person_id, said, now)
+    if _seal(entry.person_id, said, now):
+        ending.start_phone_wait([entry.person_id], now)
     if said.household not in ("", entry.household):
         entry.household, _ = households.as_kept(place.id, said.household, said.grid_id, but=entry.id)
     entry.grid_id = said.grid_id or entry.grid_id
@@ -150,12 +151,13 @@ def _rename(person_id: int, name: str) -> None:
     person.public_name = name if in_full else public_name(name)
 
 
-def _seal(person_id: int, said: Details, now: datetime) -> None:
-    """Encrypt and store the non-empty name, ID number and phone, recording a replaced phone number."""
+def _seal(person_id: int, said: Details, now: datetime) -> bool:
+    """Encrypt and store the non-empty name, ID number and phone; return whether the phone number changed."""
     key = require_found(queries.key_of(person_id), rules.NO_ENTRY)
     new = sealing.sealed(key, name=said.name, national_id=said.national_id, phone=said.phone)
     index = queries.vault().index("phone", said.phone)
-    if said.phone and ending.before_new_phones({person_id: index}, now):
+    phone_changed = bool(said.phone and ending.before_new_phones({person_id: index}, now))
+    if phone_changed:
         new += _given_up(person_id)
     # a number taken back into use is no longer a former one
     kinds = [*(one.kind for one in new), _former(index)]
@@ -166,6 +168,7 @@ def _seal(person_id: int, said: Details, now: datetime) -> None:
         PersonSecret(person_id=person_id, kind=one.kind, ciphertext=one.ciphertext, blind_index=one.index)
         for one in new
     )
+    return phone_changed
 
 
 def _given_up(person_id: int) -> list[sealing.Secret]:
