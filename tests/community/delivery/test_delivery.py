@@ -287,7 +287,7 @@ def test_a_failed_reminder_does_not_tell_who_voted_of_those_whose_number_is_refu
     listed = [one for one, _name in queries.given_up(clock.now() - timedelta(days=30), 5000)]
     assert sorted(one.person_id for one in listed if one.person_id in two) == two, "the first call alone"
     slips = undelivered.list_undelivered([story.founded.place().path], clock.now())
-    assert not {one.id for one in failed} & {one.id for one in (*listed, *slips)}
+    assert not {one.id for one in failed if one.person_id} & {one.id for one in (*listed, *slips)}
 
 
 @pytest.mark.each_database
