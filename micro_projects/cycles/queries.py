@@ -179,7 +179,8 @@ def before_code(code: str) -> Cycle | None:
 
 def _of(place_id: int | ScalarSelect[int]) -> Select[Cycle]:
     """Build the base query for a community's cycles."""
-    return select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id).where(SubjectRow.place_id == place_id)
+    query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
+    return query.where(SubjectRow.place_id == place_id, SubjectRow.kind == Cycle.KIND)
 
 
 @built_once
