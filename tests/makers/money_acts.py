@@ -47,6 +47,7 @@ from micro_projects.execution.procurement import award_actions as procurement_aw
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
 from micro_projects.execution.procurement import rescope_actions as procurement_rescope_actions
 from micro_projects.execution.project import actions, parties, queries, refusals
+from micro_projects.execution.purchases.actions import accept_purchase
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import reply_actions as settlement_reply_actions
 from micro_projects.extensions import db
@@ -95,7 +96,7 @@ def ask(kind: str, *, invoiced: bool = True) -> Try:
     """Request a payment, with an invoice never used; or with none, for what was invoiced before."""
 
     def request(w: Works, by: Actor, now: datetime, n: int) -> None:
-        firm, project = parties.firm_of(by), w.project
+        firm, project = parties.firm_of(by, w.project), w.project
         part = milestone(w, n) if kind == "milestone" else None
         mending = pick(retention_queries.of_firm(project.id, firm.id), n) if kind == "mending" else None
         if part is not None:
@@ -157,6 +158,12 @@ def listed(w: Works, *states: str) -> list[int]:
 def tick(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Everything on the acceptance's list is good."""
     acceptance_check_actions.tick(by, w.project, dict.fromkeys(listed(w, "waiting"), "passed"), now)
+
+
+def accept(w: Works, by: Actor, now: datetime, n: int) -> None:
+    """Accept a contractor's work or a small purchase."""
+    do = accept_purchase if w.project.purchase else acceptance_actions.accept
+    do(by, w.project, w.hand_over(), now)
 
 
 def mend(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -275,7 +282,7 @@ ACTS: dict[str, tuple[Try, ...]] = {
     "project.request_acceptance": (on(acceptance_actions.request_acceptance, "全部完成"),),
     "project.cosign": (tick,),
     "project.mend_item": (mend,),
-    "project.accept": (lambda w, by, now, n: acceptance_actions.accept(by, w.project, w.hand_over(), now),),
+    "project.accept": (accept,),
     "project.reply_account": (
         on(settlement_reply_actions.agree),
         on(settlement_reply_actions.dispute, POINTS),
@@ -322,5 +329,10 @@ ACTS: dict[str, tuple[Try, ...]] = {
 """By the act's name, in the order in which a project lives; what only spoils a payment comes last."""
 SPOIL = tuple(ACTS)[tuple(ACTS).index("project.propose_reversal") :]
 """Acts that take something back or stop it."""
-WORDS = {"project.say_impression", "project.answer_impression", "project.read_speaker"}
+WORDS = {
+    "project.say_impression",
+    "project.answer_impression",
+    "project.read_speaker",
+    "project.announce_date",
+}
 """Acts that only say or show something; no payment asks for it."""

@@ -135,13 +135,15 @@ def test_pages_say_it_first(works: Works, client: Client) -> None:
     assert client.post(f"{base}/freezes/1/confirm").status_code == 303
     client.post("/sign-out")
     for path in (base, f"/projects/{works.code}"):
-        assert "解冻以前一分钱也不能动" in client.get(path).get_data(as_text=True)
+        assert "的钱被冻结，解冻以前一分钱也不能动" in client.get(path).get_data(as_text=True)
     assert ORDER in client.get(f"{base}/freezes/1").get_data(as_text=True)
     as_("district")
     assert client.post(f"{base}/freezes/1/thaw", data={"document": LIFTED}).status_code == 303
     as_("finance")
     assert client.post(f"{base}/freezes/1/lift").status_code == 303
-    assert "解冻以前" not in client.get(f"/projects/{works.code}").get_data(as_text=True)
+    status, news = client.get(f"/projects/{works.code}").text.split("<h2>最新进展</h2>")
+    assert "解冻以前" not in status
+    assert news.index("已经解冻") < news.index("解冻以前")
 
 
 @pytest.mark.each_database

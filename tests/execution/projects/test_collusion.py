@@ -14,11 +14,12 @@ from itertools import combinations_with_replacement
 import pytest
 from flask import Flask
 
-from makers import bank_acts, money_acts
+from makers import bank_acts, money_acts, staff_acts
 from makers.bank import Bank
 from makers.money_acts import SPOIL, WORDS, Try
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.rules import BY_SEATS, ROLES
+from micro_projects.cycles.pack import Pack
 from micro_projects.demo.founding import Founded
 from micro_projects.execution import access as projects_access
 from micro_projects.execution.bank import access as bank_access
@@ -35,7 +36,7 @@ from support.rewind import Moment
 
 pytestmark = [pytest.mark.founded, pytest.mark.slow]
 
-ACTS = {**money_acts.ACTS, **bank_acts.ACTS}
+ACTS = {**money_acts.ACTS, **bank_acts.ACTS, **staff_acts.ACTS}
 TABLES = {**projects_access.ACTS, **funds_access.ACTS, **bank_access.ACTS}
 TWO, THREE = ("contractor1", "council01"), ("contractor1", "council01", "council02")
 """Council members are on the roll as well: a resident's rights need no role."""
@@ -141,7 +142,7 @@ def test_no_two_people_pay(works: Bank, moment: Moment) -> None:
     assert len(most) >= 15
     for pair in most:
         moment.again()
-        ring = Ring(works, TWO, pair, but=bank_acts.ACTS)
+        ring = Ring(works, TWO, pair, but={*bank_acts.ACTS, *staff_acts.ACTS} - {"project.set_on_paper"})
         ring.goes_as_far_as_it_can()
         assert ring.paid == ZERO, pair
 
@@ -164,3 +165,18 @@ def test_nobody_pays_for_what_is_not_verified(works: Bank, logins: Sequence[str]
     most = ZERO if logins == TWO else Money.yuan(4_000 + 3_000)
     assert held.get("paid", ZERO) + held.get("retention", ZERO) <= most
     assert (ring.paid > ZERO) is (logins == THREE)
+
+
+@pytest.mark.parametrize(("size", "paid"), [(2, ZERO), (3, staff_acts.SPENT)])
+def test_a_small_purchase_takes_three_people(inside, clock, founded, size, paid):
+    works = Bank(inside, clock, founded)
+    works.begin(Pack(procedure="simplified", by_kind=True))
+    logins = ("worker1", *THREE[1:])[:size]
+    works.born().seat(logins[1])
+    detours = {*SPOIL, *bank_acts.ACTS, "project.procure", "project.propose_variation"}
+    ring = Ring(works, logins, ("finance", "officer", "worker"), but=detours)
+    for _ in range(2):
+        ring.goes_as_far_as_it_can()
+        works.pass_days(14)
+    assert works.project.purchase
+    assert ring.paid == paid

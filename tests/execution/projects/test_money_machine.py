@@ -127,7 +127,10 @@ class Purse(RuleBasedStateMachine):
 
     def tries(self, name: str, who: int, n: int = 0, how: int = 0) -> bool:
         """One of those whose office it is does it, or is refused and leaves no trace."""
-        logins = [login for role in sorted(TABLE[name].roles) for login in PEOPLE.get(role, ())]
+        roles = set(TABLE[name].roles)
+        if name == "project.verify_payment":
+            roles.remove("officer")  # who verifies only small purchases
+        logins = [login for role in sorted(roles) for login in PEOPLE.get(role, ())]
         return self.does(name, logins[who % len(logins)], n, how)
 
     def does(self, name: str, login: str, n: int, how: int = 0) -> bool:

@@ -1,0 +1,93 @@
+"""Attempts at what staff do in a contractor's place: purchases, paper documents and imports. See `money_acts`."""
+
+from io import BytesIO
+
+from makers.bank_acts import NUMBERS
+from makers.ledgers import RUNNING, write_ledger
+from makers.money_acts import WHY, pick
+from makers.pictures import picture
+from makers.projects import credit
+from micro_projects.community.files.actions import attach_file
+from micro_projects.community.files.exif import Told
+from micro_projects.community.files.preparing import prepare_photo
+from micro_projects.community.places import queries as places
+from micro_projects.execution.bank.accounts.actions import enter_project_account
+from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.funds.statement.closing_actions import close_year_early
+from micro_projects.execution.imported.actions import import_projects
+from micro_projects.execution.imported.opening_actions import Terms, confirm_balances
+from micro_projects.execution.imported.planning import plan_import
+from micro_projects.execution.imported.queries import list_waiting
+from micro_projects.execution.imported.reading import read_ledger
+from micro_projects.execution.kinds.rules import Line
+from micro_projects.execution.project import parties, queries
+from micro_projects.execution.providers import actions as providers
+from micro_projects.execution.purchases import actions as purchases
+from micro_projects.execution.purchases.rules import Receipt
+from micro_projects.kernel.money import Money
+from micro_projects.tables import Choices
+
+SPENT = Money.yuan(5_800)
+
+
+def make_photo():
+    return prepare_photo(BytesIO(picture(size=(40, 30))))
+
+
+def attach_scan(works, by, now):
+    project = works.project
+    return attach_file(by, make_photo(), project.ref, project.place_id, project.path, "扫描件", now).id
+
+
+def make_receipts(works, by, now):
+    return [Receipt("街坊百货", "折叠凳", "00120034", works.today(), SPENT, attach_scan(works, by, now))]
+
+
+def record_purchase(works, by, now, n):
+    lines, photos = [Line(works.today(), "折叠凳", 40)], [(make_photo(), Told())]
+    purchase = purchases.Purchase("shop", WHY, lines, photos, make_receipts(works, by, now))
+    purchases.record_purchase(by, works.project, purchase, now)
+
+
+def claim_receipts(works, by, now, n):
+    purchases.claim_receipts(by, works.project, make_receipts(works, by, now), now)
+
+
+def invite_provider(works, by, now, n):
+    providers.invite_provider(by, works.firm(4), "何经理", now, on_paper=True)
+
+
+def set_on_paper(works, by, now, n):
+    providers.set_on_paper(by, queries.contractor(credit(1)), True, now)
+
+
+def enter_paper(works, by, now, n):
+    firm = parties.firm_of(by, works.project)
+    providers.enter_paper(by, works.project, firm, "request_payment", attach_scan(works, by, now), now)
+
+
+def enter_account(works, by, now, n):
+    holder = parties.firm_of(by, works.project).name
+    enter_project_account(by, works.project, holder, Details(NUMBERS[1], "建设银行深圳青禾支行"), now)
+
+
+def import_ledger(works, by, now, n):
+    import_projects(by, plan_import(read_ledger(write_ledger(RUNNING), Choices()), places.communities()), now)
+
+
+def confirm_opening(works, by, now, n):
+    terms = Terms(queries.contractor(credit(1)), "", works.today(), works.today())
+    confirm_balances(by, pick(list_waiting([works.project.path], 1), n), terms, now, from_budget=True)
+
+
+ACTS = {
+    "project.purchase": (record_purchase,),
+    "project.claim_receipts": (claim_receipts,),
+    "project.invite_provider": (invite_provider,),
+    "project.set_on_paper": (set_on_paper,),
+    "project.enter_paper": (enter_paper,),
+    "project.enter_account": (enter_account,),
+    "project.import": (import_ledger,),
+    "project.confirm_opening": (confirm_opening,),
+    "funds.close_year_early": (lambda works, by, now, n: close_year_early(by, works.cycle, now),),
+}
