@@ -98,7 +98,7 @@ def test_a_double_click_files_once_and_the_back_button_leads_to_the_receipt(pers
     write(page, "健身角换一张乒乓球台")
     send(page, clicks=2)
     page.goto(f"{CYCLE}/proposals?q=乒乓球台")
-    assert page.locator("main table tbody tr").count() == 1
+    assert page.locator("main .card").count() == 1
 
     plain = person("proposing", "resident54", script=False).new_page()
     write(plain, "健身角加一盏灯")
@@ -112,7 +112,7 @@ def test_a_double_click_files_once_and_the_back_button_leads_to_the_receipt(pers
     assert plain.url == receipt
     assert plain.get_by_role("heading", level=1).inner_text() == "提案已收到"
     plain.goto(f"{CYCLE}/proposals?q=加一盏灯")
-    assert plain.locator("main table tbody tr").count() == 1
+    assert plain.locator("main .card").count() == 1
 
 
 @EITHER_WAY
@@ -161,7 +161,7 @@ def test_a_visitor_finds_where_a_projects_money_went(person: Person, script: boo
     page = person("over", script=script).new_page()
     page.goto("/c/FT-LH")
     page.get_by_role("link", name="现在没有在办的，看办过的").click()
-    page.get_by_role("link", name="三号楼前坡道加装扶手和防滑条").click()
+    page.get_by_role("link", name="三号楼前坡道加装扶手和防滑条", exact=True).click()
     said = page.inner_text("main")
     assert "已拨付" in said
     assert "资金去向" in said

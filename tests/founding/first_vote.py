@@ -32,10 +32,11 @@ from micro_projects.web.formatting import ZONE
 from support.walker import Page, Walker
 
 PASSWORD = "一句好记的话，只有我知道"
+# All above the simplified procedure's limit, so that residents vote on them.
 IDEAS = (
     ("坡道加装扶手", "goods", 30_000),
     ("东门补装路灯", "works", 60_000),
-    ("晾衣区加顶棚", "goods", 20_000),
+    ("晾衣区加顶棚", "goods", 25_000),
 )
 
 
