@@ -38,6 +38,8 @@ PHASES = {
     "executing_from": 56,
 }
 PACK = {
+    "procedure": "standard",
+    "by_kind": "",
     "pool": "800000",
     "carry_over": "20",
     "seconders": "1",
