@@ -203,7 +203,8 @@ def test_pages_are_accessible_and_fit(
                 found += [f"{what} {width}: {one}" for one in axe.violations(page)]
         said = page.evaluate(READ)
         found += [f"{what} shows a word of the inside: {m[0]}" for m in CODE_WORD.finditer(said)]
-        found += [f"{what}: {fault}" for fault in faults(answer.text(), Headers(answer.all_headers()))]
+        headers = Headers([(one["name"], one["value"]) for one in answer.headers_array()])
+        found += [f"{what}: {fault}" for fault in faults(answer.text(), headers)]
     assert not found, "\n".join(found)
 
 
