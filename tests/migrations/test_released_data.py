@@ -131,6 +131,9 @@ def walk(app: Flask, client: Client) -> Iterator[tuple[str, str]]:
         known.add(path)
         seen[endpoint] += 1
         answer = client.get(path)
+        if answer.status_code in (302, 303):  # menu links lead to the current year's page
+            assert "/sign-in" not in answer.location, path
+            answer = client.get(answer.location)
         assert answer.status_code in (200, 403), path  # a page of another office refuses
         yield endpoint, path
         if answer.mimetype == "text/html":
