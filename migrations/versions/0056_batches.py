@@ -247,7 +247,7 @@ def upgrade() -> None:
         batch_op.add_column(sa.Column('batch', sa.Integer(), server_default='1', nullable=False))
 
     with op.batch_alter_table('posting', schema=None) as batch_op:
-        batch_op.create_index('uq_posting_transfer', ['voucher_id'], unique=True, sqlite_where=sa.text("act = 'transfer_in'"), postgresql_where=sa.text("act = 'transfer_in'"))
+        batch_op.create_index('uq_posting_transfer', ['voucher_id'], unique=True, sqlite_where=sa.text("act IS 'transfer_in'"), postgresql_where=sa.text("act = 'transfer_in'"))
 
     with op.batch_alter_table('proposal', schema=None) as batch_op:
         batch_op.add_column(sa.Column('pool_number', sa.Integer(), nullable=True))
@@ -276,7 +276,7 @@ def downgrade() -> None:
         batch_op.drop_column('pool_number')
 
     with op.batch_alter_table('posting', schema=None) as batch_op:
-        batch_op.drop_index('uq_posting_transfer', sqlite_where=sa.text("act = 'transfer_in'"), postgresql_where=sa.text("act = 'transfer_in'"))
+        batch_op.drop_index('uq_posting_transfer', sqlite_where=sa.text("act IS 'transfer_in'"), postgresql_where=sa.text("act = 'transfer_in'"))
 
     with op.batch_alter_table('cycle', schema=None) as batch_op:
         batch_op.drop_column('batch')

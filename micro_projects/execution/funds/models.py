@@ -68,7 +68,8 @@ class Posting(Base):
             "uq_posting_transfer",
             "voucher_id",
             unique=True,
-            sqlite_where=text("act = 'transfer_in'"),
+            # With `=`, SQLite would plan every query that compares `act` with a parameter again on each run.
+            sqlite_where=text("act IS 'transfer_in'"),
             postgresql_where=text("act = 'transfer_in'"),
         ),
         CheckConstraint("amount > 0", name="amount"),
