@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
-from io import BytesIO
 from typing import Any, NamedTuple
 
 from micro_projects.kernel.money import Money
 from micro_projects.reports.rules import clean_text
+from micro_projects.tables.saving import saved
 
 HEADING_ROW = 3
 A4_WIDTH = 200
@@ -60,9 +60,7 @@ def write_workbook(sheets: Sequence[Sheet]) -> bytes:
             for column, value in enumerate(row.values, 1):
                 _fill_cell(page.cell(number, column), value, "highlighted" if row.highlighted else "plain")
         _set_up_page(page, [width for _heading, width in sheet.columns])
-    output = BytesIO()
-    book.save(output)
-    return output.getvalue()
+    return saved(book)
 
 
 def _add_styles(book: Any) -> None:

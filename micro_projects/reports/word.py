@@ -9,6 +9,7 @@ from io import BytesIO
 from flask_babel import gettext as _
 
 from micro_projects.reports.rules import clean_text
+from micro_projects.tables.saving import pin_timestamps
 
 
 class Draft:
@@ -32,7 +33,7 @@ class Draft:
             fonts.set(qn("w:eastAsia"), "SimSun" if size <= 12 else "SimHei")
         properties = document.core_properties
         properties.author = properties.comments = ""
-        properties.created = properties.modified = now
+        self._created_at = now
         self.add_heading(title, 0)
 
     def add_heading(self, text: str, level: int = 1) -> None:
@@ -67,4 +68,4 @@ class Draft:
         """Return the DOCX file."""
         output = BytesIO()
         self._document.save(output)
-        return output.getvalue()
+        return pin_timestamps(output, self._created_at)

@@ -1,8 +1,9 @@
-"""Reproducible XLSX output: the same content always gives the same bytes."""
+"""Reproducible XLSX and DOCX output: the same content always gives the same bytes."""
 
 from __future__ import annotations
 
 import re
+from datetime import UTC, datetime
 from io import BytesIO
 from typing import TYPE_CHECKING
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
@@ -11,17 +12,23 @@ if TYPE_CHECKING:
     from openpyxl import Workbook
 
 _MOMENTS = re.compile(rb"(<dcterms:(?:created|modified)[^>]*>)[^<]*")
-_ONE = b"2026-01-01T00:00:00Z"
+_DEFAULT_TIME = datetime(2026, 1, 1, tzinfo=UTC)
 
 
 def saved(book: Workbook) -> bytes:
     """Return the workbook as XLSX bytes with fixed timestamps."""
-    written, steady = BytesIO(), BytesIO()
+    written = BytesIO()
     book.save(written)
+    return pin_timestamps(written)
+
+
+def pin_timestamps(written: BytesIO, at: datetime = _DEFAULT_TIME) -> bytes:
+    """Return an Office file dated `at`, with no trace of the system clock."""
+    steady, stamp = BytesIO(), f"{at.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}".encode()
     with ZipFile(written) as parts, ZipFile(steady, "w", ZIP_DEFLATED) as kept:
         for name in parts.namelist():
             part = parts.read(name)
             if name == "docProps/core.xml":
-                part = _MOMENTS.sub(rb"\g<1>" + _ONE, part)
+                part = _MOMENTS.sub(rb"\g<1>" + stamp, part)
             kept.writestr(ZipInfo(name), part, ZIP_DEFLATED)
     return steady.getvalue()

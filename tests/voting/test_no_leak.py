@@ -52,7 +52,7 @@ TOKEN = re.compile(
 """Signed with the time of the machine, not the application's; and the page's number."""
 SAME_FOR_ALL = (".pdf", ".zip")
 """Slow to make, and the same whoever asks: asked for once."""
-OF_THE_MACHINE = {"Set-Cookie", "Date"}
+OF_THE_MACHINE = {"Set-Cookie", "Date", "Expires"}
 ALIAS = 10
 """Bytes by which SQLAlchemy tells nameless tables of a statement apart: the same twice would mix them up."""
 
