@@ -111,7 +111,7 @@ def context(lang: str, large: bool, signed_in: bool) -> dict[str, Any]:
         "nav": NAV,
         "nav_more": [{"label": "帮助和代办", "url": "/help", "icon": "", "current": False}],
         "nav_staff": [{"label": "待办", "url": "/desk", "icon": "", "current": False}] if signed_in else [],
-        "my_community": SimpleNamespace(name="莲花社区", phone="0000-1234567"),
+        "my_community": SimpleNamespace(name="莲花社区", phone="0000-1234567", needs_id_number=True),
         "uses_feature": lambda feature: True,
         "back_link": "/",
         "lang": lang,

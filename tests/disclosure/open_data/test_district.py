@@ -38,8 +38,8 @@ def test_one_file_has_what_every_years_files_have(client: Client, files: dict[st
     assert whole.testzip() is None
     for name in TABLES:
         mine, theirs = rows(whole.read(f"{name}.csv")), rows(files[f"{name}.csv"])
-        assert mine[0] == ["community", "community_name", "cycle", *theirs[0]]
-        assert mine[1:] == [["FT-LH", "莲花社区", "2026", *row] for row in theirs[1:]]
+        assert mine[0] == ["community", "community_name", "cycle", *theirs[0], "batch"]
+        assert mine[1:] == [["FT-LH", "莲花社区", "2026", *row, "1"] for row in theirs[1:]]
     package = json.loads(whole.read("ocds-releases.json"))
     assert schemas.faults("release-package-schema.json", package) == []
     assert package["releases"] == json.loads(files["ocds-releases.json"])["releases"]
