@@ -97,6 +97,7 @@ _OTHERS = {
     "ending": "SELECT 'csv'",
 }
 _ASKED = {
+    "audits.show_flag": "?place=FT-LH",
     "neighbourhood.report": "?about=FT-LH-2026-001",
     "notices.inclusion": "?index=1&size=9",
     "notices.consistency": "?from=3&to=9",
