@@ -35,4 +35,4 @@ def propose(story, text=TEXT, who="resident01", seconds=0):
 def close_year(story):
     """Close the accounts of the story's year early."""
     with begin_write() as now:
-        closing_actions.close_year_early(story.as_("officer"), story.cycle, now)
+        closing_actions.close_year_early(story.founded.actor("officer", now), story.cycle, now)
