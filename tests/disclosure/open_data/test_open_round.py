@@ -74,7 +74,7 @@ def answers(client: Client, app: Flask) -> dict[str, tuple[int, bytes, dict[str,
     found = {}
     for address in every_address(app):
         answer = client.get(address)
-        own = ("Date", "Set-Cookie", "Content-Security-Policy", "Vary")
+        own = ("Date", "Set-Cookie", "Content-Security-Policy", "Vary", "X-Request-ID")
         headers = {name: value for name, value in answer.headers if name not in own}
         html = answer.mimetype == "text/html"
         found[address] = (answer.status_code, b"" if html else answer.data, {} if html else headers)
@@ -84,7 +84,7 @@ def answers(client: Client, app: Flask) -> dict[str, tuple[int, bytes, dict[str,
 
 
 def _visible(page: str) -> bytes:
-    return re.sub(r'(nonce|value)="[^"]*"', "", page).encode()
+    return re.sub(r'(nonce|value)="[^"]*"|id="request-id">\w+', "", page).encode()
 
 
 def test_ballots_change_nothing_until_the_round_closed(voting: Story, client: Client, app: Flask) -> None:
