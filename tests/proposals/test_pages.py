@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from datetime import timedelta
 
 import pytest
@@ -19,6 +17,7 @@ from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from support.client import Client
 from support.founded import PASSWORD
+from support.statements import counted
 
 pytestmark = pytest.mark.founded
 LIST = "/c/FT-LH/2026/proposals"
@@ -32,21 +31,6 @@ def sign_in(client: Client, login: str) -> None:
 
 def sign_out(client: Client) -> None:
     assert client.post("/sign-out").status_code == 303
-
-
-@contextmanager
-def counted() -> Iterator[list[str]]:
-    """The statements that are run meanwhile."""
-    said: list[str] = []
-
-    def note(connection: object, cursor: object, statement: str, *rest: object) -> None:
-        said.append(statement)
-
-    sa.event.listen(db.engine, "before_cursor_execute", note)
-    try:
-        yield said
-    finally:
-        sa.event.remove(db.engine, "before_cursor_execute", note)
 
 
 def typed(**more: str) -> dict[str, str]:
@@ -260,7 +244,7 @@ def test_statements_do_not_grow_with_the_data(story: Story, client: Client) -> N
 def _statements(client: Client, address: str) -> int:
     with counted() as said:
         assert client.get(address).status_code == 200
-    return len([s for s in said if not s.startswith(("BEGIN", "COMMIT", "ROLLBACK"))])
+    return len(said)
 
 
 def test_the_seconding_ends(story: Story, client: Client) -> None:

@@ -7,11 +7,10 @@ from collections import Counter
 from collections.abc import Callable
 
 import pytest
-from sqlalchemy import event
 
-from micro_projects.extensions import db
 from micro_projects.voting.rounds import queries, record_content
 from support.client import Client
+from support.statements import counted
 from support.voting import Story
 
 pytestmark = pytest.mark.integration
@@ -84,14 +83,14 @@ def test_those_who_may_not(client: Client, voting: Story, sign_in: SignIn) -> No
     assert page(client, "/rounds/FT-LH-1999-R1", 404)
 
 
-def test_the_order_is_drawn_for_every_view(client: Client, voting: Story, sign_in: SignIn) -> None:
-    sign_in("resident01")
-    seen = {
-        tuple(
-            re.findall(r'name="choices" value="([^"]+)"', page(client, f"/rounds/{voting.round.code}/vote"))
-        )
-        for _ in range(40)
-    }
+def test_the_order_is_drawn_for_every_session(client: Client, voting: Story, sign_in: SignIn) -> None:
+    url, seen = f"/rounds/{voting.round.code}/vote", set()
+    for _ in range(25):
+        sign_in("resident01")
+        first, again = (re.findall(r'name="choices" value="([^"]+)"', page(client, url)) for _ in range(2))
+        assert again == first
+        seen.add(tuple(first))
+        client.post("/sign-out")
     assert len(seen) > 3  # of six orders
 
 
@@ -107,7 +106,9 @@ def test_counts_are_hidden_until_counted(client: Client, voting: Story, sign_in:
         if login:
             sign_in(login)
         texts = [client.get(address).get_data(as_text=True) for address in addresses]
-        hidden = re.compile(r'<input[^>]*(?:csrf_token|name="once")[^>]*>|nonce="[^"]*"')
+        hidden = re.compile(
+            r'<input[^>]*(?:csrf_token|name="once")[^>]*>|(?:nonce|data-ballot-key)="[^"]*"|id="request-id">\w+'
+        )
         # the ballot lists the same projects in another order each time
         return ["".join(sorted(hidden.sub("", text))).strip() for text in texts]
 
@@ -167,12 +168,10 @@ def test_statements_per_page(client: Client, frozen: Story, sign_in: SignIn, sta
     assert frozen.round.state == state
     if login:
         sign_in(login)
-    code, said = frozen.round.code, []
-    event.listen(db.engine, "before_cursor_execute", lambda *a: said.append(a[2]))
+    code = frozen.round.code
     for rest in ("", "/result", "/vote", "/recorded"):
         if rest in ("/vote", "/recorded") and login != "resident01":
             continue
-        said.clear()
-        page(client, f"/rounds/{code}{rest}")
-        counted = [s for s in said if not s.startswith(("BEGIN", "SAVEPOINT"))]
-        assert len(counted) <= (12 if login else 8), (rest, counted)
+        with counted() as asked:
+            page(client, f"/rounds/{code}{rest}")
+        assert len(asked) <= (12 if login else 8), (rest, asked)

@@ -6,15 +6,14 @@ from dataclasses import replace
 from datetime import timedelta
 
 import pytest
-import sqlalchemy as sa
 
 from makers.pressing import Person
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.discussion.questions import queries as question_queries
-from micro_projects.extensions import db
 from micro_projects.proposals.proposal import queries as proposals
 from support.client import Client
 from support.founded import PASSWORD
+from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -135,17 +134,9 @@ def test_a_pages_statements_in_its_fullest_state(story: Story, client: Client) -
 
 
 def _statements(client: Client, address: str) -> int:
-    said: list[str] = []
-
-    def note(connection: object, cursor: object, statement: str, *rest: object) -> None:
-        said.append(statement)
-
-    sa.event.listen(db.engine, "before_cursor_execute", note)
-    try:
+    with counted() as asked:
         assert client.get(address).status_code == 200
-    finally:
-        sa.event.remove(db.engine, "before_cursor_execute", note)
-    return len([s for s in said if not s.startswith(("BEGIN", "COMMIT", "ROLLBACK"))])
+    return len(asked)
 
 
 def test_english(story: Story, client: Client) -> None:

@@ -144,7 +144,9 @@ def test_two_houses_that_differ_only_in_who_said_what_show_the_same(talk: Talk, 
             sign_in(client, login)
             for address in (here, f"{here}/counter", "/desk"):
                 answer = client.get(address)
-                text = re.sub(r'(nonce|value)="[^"]*"', "", answer.text.split("<main")[-1])
+                text = re.sub(
+                    r'(nonce|value)="[^"]*"|id="request-id">\w+', "", answer.text.split("<main")[-1]
+                )
                 pages.append(re.sub(r"<time.*?</time>", "", text))
         return pages
 

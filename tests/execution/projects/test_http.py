@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 import sqlalchemy as sa
-from sqlalchemy import event
 
 from makers.projects import SUPERVISOR, Works
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 from support.people import People
+from support.statements import counted
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -145,17 +145,9 @@ def signed(works: Works, people: People, base: str) -> None:
 
 def statements(work: Any) -> int:
     """How many statements `work()` sends, in every thread of the test."""
-    sent: list[str] = []
-
-    def heard(connection: Any, cursor: Any, statement: str, *rest: Any) -> None:
-        sent.append(statement)
-
-    event.listen(sa.engine.Engine, "before_cursor_execute", heard)
-    try:
+    with counted() as asked:
         work()
-    finally:
-        event.remove(sa.engine.Engine, "before_cursor_execute", heard)
-    return len([s for s in sent if not s.startswith("PRAGMA")])
+    return len(asked)
 
 
 def grow(works: Works, milestones: int, payments: int) -> None:

@@ -5,32 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 import pytest
-from sqlalchemy import event
 
 from makers.projects import SUPERVISOR, Works, credit
 from micro_projects.demo.founding import COMMUNITY
-from micro_projects.extensions import db
 
 if TYPE_CHECKING:
     from support.client import Client
 
 pytestmark = pytest.mark.founded
 PEOPLE = ("resident05", SUPERVISOR, "contractor1", "contractor4", "worker1", "officer", "finance", "auditor")
-
-
-def statements(work: object) -> int:
-    """How many statements `work()` takes."""
-    seen: list[str] = []
-
-    def heard(connection: object, cursor: object, statement: str, *rest: object) -> None:
-        seen.append(statement)
-
-    event.listen(db.engine, "before_cursor_execute", heard)
-    try:
-        work()  # type: ignore[operator]
-    finally:
-        event.remove(db.engine, "before_cursor_execute", heard)
-    return len([s for s in seen if s.lstrip().upper().startswith(("SELECT", "WITH"))])
 
 
 def sign_in(client: Client, login: str) -> None:

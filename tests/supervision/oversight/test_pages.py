@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from contextlib import contextmanager
 from io import BytesIO
 
 import pytest
-from sqlalchemy import event
 
 from makers.oversight import Watched
 from makers.pictures import picture
@@ -21,6 +18,7 @@ from micro_projects.supervision.oversight.visits import actions as visits
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.leafing import leafed
+from support.statements import counted
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -33,21 +31,6 @@ def signed_in(client, login: str):
 
 def text(answer) -> str:
     return answer.get_data(as_text=True)
-
-
-@contextmanager
-def statements() -> Iterator[list[str]]:
-    seen: list[str] = []
-
-    def note(connection, cursor, statement, *rest) -> None:
-        if not statement.startswith(("BEGIN", "PRAGMA")):
-            seen.append(statement)
-
-    event.listen(db.engine, "before_cursor_execute", note)
-    try:
-        yield seen
-    finally:
-        event.remove(db.engine, "before_cursor_execute", note)
 
 
 def visit_data(works: Watched, **more) -> dict:
@@ -223,7 +206,7 @@ def test_public_pages_need_few_statements_however_much_there_is(works: Watched, 
     for _ in range(2):
         counts.append([])
         for address in addresses:
-            with statements() as seen:
+            with counted() as seen:
                 assert client.get(address).status_code == 200
             counts[-1].append(len(seen))
         for n in range(6):
