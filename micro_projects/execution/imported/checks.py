@@ -26,11 +26,10 @@ def check_opening_balances() -> Iterator[Finding]:
     query = select(Project, ImportedProject).outerjoin(
         ImportedProject, ImportedProject.project_id == Project.id
     )
-    row: ImportedProject | None
     for project, row in db.session.execute(
         query.where(Project.proposal_id.is_(None) | Project.id.in_(posted))
     ):
-        if not row or len({row.vouched_by, row.confirmed_by} - {None}) < 2:
+        if row is None or len({row.vouched_by, row.confirmed_by} - {None}) < 2:  # type: ignore[redundant-expr]
             yield Finding("9 three people", f"project {project.code}: two people did not confirm its import")
             continue
         expected = {"committed": row.contracted or row.budget, "contracted": row.contracted, "paid": row.paid}

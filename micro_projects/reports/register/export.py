@@ -26,7 +26,7 @@ def get_deadline(finding: Finding) -> date | None:
 def describe_progress(finding: Finding, now: datetime) -> str:
     """Return a finding's state, with who has yet to answer and how late it is."""
     if finding.dropped:
-        return _("已撤回")
+        return str(_("已撤回"))
     state: str = _(FINDING_STATES[finding.state])
     if finding.pending and len(finding.offices) > 1:
         state += _("：") + _("；").join(_(OFFICES[office]) for office in finding.pending)

@@ -48,7 +48,8 @@ def render_split_warning(proposal: Proposal, actor: Actor | None, now: datetime)
     ):
         for part in parts:
             if part.code == proposal.code and (split := find_split(part, parts)):
-                return Markup(render_template("proposals/_split_warning.html", split=split, code=part.code))
+                warning = render_template("proposals/_split_warning.html", split=split, code=part.code)
+                return Markup(warning)  # nosec B704 - the template escapes its values
     return ""
 
 

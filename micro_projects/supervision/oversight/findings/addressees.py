@@ -26,7 +26,7 @@ def find_people(finding: Finding, offices: Sequence[str], now: datetime) -> set[
 def find_roles(actor: Actor, finding: Finding) -> set[str]:
     """Return the roles in which the actor handles a finding's subject."""
     staff = rules.OFFICES.keys() - {rules.ANY_HANDLER, "contractor"}
-    roles = {role for role in staff if actor.holds({role}, finding.path)}
+    roles = {role for role in staff if actor.holds(frozenset({role}), finding.path)}
     if "contractor" in actor.roles and queries.contracts_for(actor.id, finding.about_id):
         roles.add("contractor")
     return roles

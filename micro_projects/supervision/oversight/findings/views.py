@@ -16,7 +16,7 @@ from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.people.queries import names
 from micro_projects.community.places import queries as places
 from micro_projects.execution.payments import recovery_queries
-from micro_projects.kernel.money import Money
+from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.subject import Described
 from micro_projects.supervision.oversight import forms, queries, rules
@@ -254,7 +254,7 @@ def record_recovery(code: str) -> Any:
         code,
         form,
         lambda one, at: recovery_actions.record_recovery(
-            get_actor(), one, form.contract.data, form.amount.data, form.reference.data, at
+            get_actor(), one, form.contract.data, form.amount.data or ZERO, form.reference.data, at
         ),
     )
 
