@@ -43,6 +43,10 @@ OWN: dict[str, Tried] = {
     "finding_answered": ({"finding": "state = 'raised'"}, "UPDATE finding SET state = 'answered'"),
     "finding_terms_fixed": ({"finding": ""}, "UPDATE finding SET addressees = 'finance'"),
     "finding_fixed": ({"finding": ""}, "UPDATE finding SET text = 'other'"),
+    "imported_project_fixed": (
+        {"imported_project": "withdrawn_at IS NULL AND project_id IS NULL"},
+        "UPDATE imported_project SET budget = budget + 1",
+    ),
     "milestone_plan": ({"contract": "amount = 5"}, "milestone amount = 6"),
     "past_project_cost_insert": ({}, "past_project"),
     "ordered_refund_owed": ({}, "ordered_payment refund_id = 1 AND payment_id IS NULL"),
@@ -67,6 +71,12 @@ OWN: dict[str, Tried] = {
     ),
     "paying_account_fixed": ({"paying_account": ""}, "UPDATE paying_account SET holder = 'other'"),
     "phone_entry_own": ({}, "phone_entry"),
+    "posting_opening": ({}, "posting act = 'opening'"),
+    "project_imported": ({"project": "state = 'approved'"}, "UPDATE project SET state = 'executing'"),
+    "project_purchase": (
+        {"project": "state = 'funded' AND purchase = ''"},
+        "UPDATE project SET state = 'contracted'",
+    ),
     "procurement_file_first": ({"quotation": ""}, "procurement_file"),
     "quotation_suspended_again": (
         {"suspension": f"state = 'imposed' AND begins_at = '{DAYS[0]}'", "quotation": "sealed IS NOT NULL"},
@@ -79,10 +89,10 @@ OWN: dict[str, Tried] = {
     ),
     "speaker_change_fixed": ({"speaker_change": ""}, "UPDATE speaker_change SET reason = 'other'"),
     "supervisor_fixed": ({"supervisor": ""}, "UPDATE supervisor SET person_id = 2"),
-    "supervisor_not_own": ({"project": ""}, "supervisor"),
+    "supervisor_not_own": ({"project": "author_id = 1"}, "supervisor"),
     "supervisor_report_served": ({}, "supervisor_report"),
     "supervisor_seat_not_own": (
-        {"project": "", "supervisor": "state = 'reserve'"},
+        {"project": "author_id = 1", "supervisor": "state = 'reserve'"},
         "UPDATE supervisor SET state = 'serving'",
     ),
     "variation_council": (
