@@ -224,8 +224,9 @@ def test_its_sessions_without_quorum_do_not_lower_the_councils(council: Council,
     set_up(council, waiting, may=("free",))
     for _ in range(2):
         council.convene("楼道", committee=True)
-        council.clock.forward(timedelta(days=5))
-        council.tick()
+        council.begin()
+        with begin_write() as now:
+            session_actions.adjourn(council.moderator, council.session, now)
     with refused("not_third"):
         council.convene("楼道", third=True)
     led_to = set(db.session.scalars(select(Letter.url).where(Letter.msgid == notifications.THIRD)))

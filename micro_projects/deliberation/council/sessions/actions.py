@@ -75,6 +75,7 @@ def new_item(
         text_facts=facts_of(text),
         text_zh=text.chinese(),
         paper_hash=due.text_hash if due else None,
+        separate=False,  # left to its default, it would make SQLite insert the rows one at a time
         state=rules.ITEM.start,
         state_since=now,
     )
