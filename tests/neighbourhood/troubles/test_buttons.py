@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import html
 import re
-from datetime import timedelta
 from io import BytesIO
 
 import pytest
@@ -18,7 +17,6 @@ from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.rules import ASK_AGAIN, PER_ADDRESS
-from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -184,17 +182,17 @@ def test_a_proposal_is_offered_only_while_proposals_are_taken(here: Neighbourhoo
 def test_nobody_is_promised_a_proposal_for_days_on_which_none_is_taken(
     here: Neighbourhood, throughout: bool
 ) -> None:
-    here.begin()
-    if throughout:
-        with begin_write():
-            cycles.phases(here.cycle_id)["proposing"].ends_at = here.now + ASK_AGAIN + timedelta(days=1)
+    if throughout:  # once a cycle has opened, the pool takes proposals after the cut-off too
+        here.begin()
+        assert cycles.phases(here.cycle_id)["proposing"].ends_at < here.now + ASK_AGAIN
     visits, matter = Visits(here.app, here.clock), here.trouble()
     at = f"/matters/{matter.code}"
     visits.presses("officer", at, "/price", **{"price-text": "两万多"})
     assert ("只要在征集提案期间" not in visits.sees("resident05", "/letters")) == throughout
     (entry,) = (one for one in notices.entries_of(matter.ref) if one.kind == "matter.costly")
     assert ("只要在征集提案期间" not in entry.sentence) == throughout
-    assert "征集提案期间，名册上的居民" in visits.sees("", at)
+    assert "名册上的居民都可以把它转为提案" in visits.sees("", at)
+    assert ("现在不在征集提案的时间" not in visits.sees("resident05", at)) == throughout
 
 
 def test_an_urgent_order_is_offered_only_while_a_cycle_is_open(here: Neighbourhood, visits: Visits) -> None:
