@@ -23,7 +23,14 @@ pytestmark = pytest.mark.integration
 PAST = "2020-01-01 00:00:00.000000"
 OWN = object()
 """The row's number, which is also the key of the rows that belong to it."""
-ADOPTED = {"state": "adopted", "imported": 0, "mark_root": b"-", "public_key": b"-", "key_destroyed_at": PAST}
+ADOPTED = {
+    "state": "adopted",
+    "imported": 0,
+    "simplified": 0,
+    "mark_root": b"-",
+    "public_key": b"-",
+    "key_destroyed_at": PAST,
+}
 OVER = {
     "rounds": {
         "round": ADOPTED,
@@ -161,6 +168,12 @@ WAITING = {
     "after its vote": (
         120,
         cycle_with({"name": "voting"}, subject={"kind": "round", "cycle_id": OWN}, round=ADOPTED),
+    ),
+    "after its simplified vote": (
+        130,
+        cycle_with(
+            {"name": "voting"}, subject={"kind": "round", "cycle_id": OWN}, round=ADOPTED | {"simplified": 1}
+        ),
     ),
 }
 """What an open cycle waits for: the most steps that it may cost every tick, and its rows."""

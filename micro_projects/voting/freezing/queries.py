@@ -22,6 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.due_queries import told
+from micro_projects.proposals.listing.models import SOME, ProposalCount
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
 from micro_projects.voting.freezing.facts import most_for_one
@@ -60,7 +61,8 @@ def select_without_round(before: Moment, simplified: bool = False) -> Select[int
     """Build the query for open cycles whose voting phase starts by `before` and that have no running or adopted
     round: (cycle id, start of voting, number of rounds so far).
 
-    An adopted round of the other procedure does not count, and `simplified` proposals do not wait for the phase.
+    An adopted round of the other procedure counts only once every proposal is decided.
+    `simplified` proposals do not wait for the phase.
     """
     taken = (
         select(func.count())
@@ -69,9 +71,11 @@ def select_without_round(before: Moment, simplified: bool = False) -> Select[int
         .where(SubjectRow.cycle_id == Phase.cycle_id, SubjectRow.kind == Round.KIND)
         .correlate(Phase)
     )
-    busy = any_of(
-        taken.where(Round.state.in_(RUNNING) | and_(Round.state == "adopted", Round.simplified == simplified))
+    undecided = select(ProposalCount.cycle_id).where(
+        SOME, ProposalCount.in_state.in_((*WAITING, "advanced", "on_ballot"))
     )
+    is_last = (Round.simplified == simplified) | Phase.cycle_id.not_in(undecided)
+    busy = any_of(taken.where(Round.state.in_(RUNNING) | and_(Round.state == "adopted", is_last)))
     with_small = select(SubjectRow.cycle_id).join(Proposal, Proposal.id == SubjectRow.id)
     with_small = with_small.where(Proposal.state.in_(("advanced", "on_ballot")), Proposal.simplified)
     started = Cycle.id.in_(with_small) if simplified else Phase.starts_at <= before
