@@ -62,6 +62,9 @@ def _find_included(signed: signing.Signed, leaves: dict[int, bytes]) -> set[int]
     try:
         head = checkpoint.parse(note.open_note(signed.checkpoint.note, keys).text)
         covered = [index for index in leaves if index < head.size]
+        if with_nodes(signed.log.id, lambda read: _compute_root(leaves, head.size, read)) == head.root:
+            return set(covered)
+        # Something was altered. Separate proofs are slower, but say which entry.
         proofs = with_nodes(
             signed.log.id, lambda read: [merkle.inclusion_proof(index, head.size, read) for index in covered]
         )
@@ -72,3 +75,18 @@ def _find_included(signed: signing.Signed, leaves: dict[int, bytes]) -> set[int]
         for index, proof in zip(covered, proofs, strict=True)
         if merkle.verify_inclusion(leaves[index], index, head.size, proof, head.root)
     }
+
+
+def _compute_root(leaves: dict[int, bytes], size: int, read: merkle.Read) -> bytes:
+    """Return the tree's root from these leaves, trusting stored nodes only where none of them lies below."""
+    ancestors = [{index >> level for index in leaves} for level in range(size.bit_length())]
+
+    def compute_node(level: int, index: int) -> bytes:
+        """Return the hash of a complete subtree."""
+        if index not in ancestors[level]:
+            return read(level, index)
+        if level == 0:
+            return leaves[index]
+        return merkle.node_hash(compute_node(level - 1, 2 * index), compute_node(level - 1, 2 * index + 1))
+
+    return merkle.root(size, compute_node)
