@@ -490,11 +490,13 @@ def test_where_every_officer_took_part_another_is_asked_for_and_none_is_blamed(s
     story.confirm(code)
     with begin_write() as now:
         actions.appeal(story.by("officer2"), queries.case(code).redaction, "应当公开。", now)
-    assert visits.sees("admin", "/letters").count("请管理员再登记一位") == 1
+    assert "请管理员再登记一位" in visits.sees("admin", "/letters")
+    sent = db.select(Letter.id).filter_by(person_id=story.by("admin").id, msgid=redaction_overdue.ANOTHER)
+    assert len(db.session.scalars(sent).all()) == 1
     story.clock.move_to(redaction_overdue.due_of(queries.appeals(story.row(code).id)[0]))
     story.tick()
     assert "街道、区里的专员都要回避" in visits.sees("", "/log/QH/entries")
-    assert visits.sees("admin", "/letters").count("请管理员再登记一位") == 2
+    assert len(db.session.scalars(sent).all()) == 2
     assert "请尽快裁决" not in visits.sees("officer2", "/letters")
 
 
