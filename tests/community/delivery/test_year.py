@@ -70,7 +70,8 @@ class Diary:
         today = self.clock.now().astimezone(ZONE)
         said = [*self.provider.sms, *((mail["To"], mail.get_content()) for mail in self.provider.mails)]
         for address, text in said:
-            self.heard[address] += [(f"{today.month}月{today.day}日", one) for one in text.split("\n\n")]
+            paragraphs = text.replace("\r\n", "\n").split("\n\n")
+            self.heard[address] += [(f"{today.month}月{today.day}日", one) for one in paragraphs]
 
     def shows(self, address, table):
         """Nothing else, nothing twice."""
