@@ -18,6 +18,7 @@ from micro_projects.execution.bank.rules import SHOWN_WITHIN
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.kernel.money import Money
+from support.notifications import count_notifications
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 ORDERS = "/c/FT-LH/bank/orders"
@@ -97,7 +98,7 @@ def test_a_confirmation_is_not_of_what_the_bank_paid_on_a_later_day(bank: Bank, 
     assert seen(bank) == (4_000, 4_000, 0)
     says(bank, "3/1/undo")
     says(bank, "3/1", what=key(bank, code))
-    assert Visits(bank.app, bank.clock).sees("contractor1", "/letters").count("在您确认收款以后") == 1
+    assert count_notifications("contractor1", "在您确认收款以后") == 1
 
 
 def test_the_firm_reads_that_the_bank_did_not_pay_until_it_has_the_order_again(bank: Bank) -> None:

@@ -23,6 +23,7 @@ from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
+from support.notifications import count_notifications
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
@@ -213,7 +214,7 @@ def test_a_payment_that_went_out_in_two_orders_sums_leaves_no_difference(bank: B
     ordered(bank, [second, third])
     bring(bank, (-2_500, "FT-LH-F2"))
     assert seen(bank) == (3_500, 2_000, 0)
-    assert ProjectPages(bank).letters("contractor1").count("第2号请款的¥2,000.00，银行已经付出") == 2
+    assert count_notifications("contractor1", "第2号请款的¥2,000.00，银行已经付出") == 2
     assert "确认收到¥2,000.00" in ProjectPages(bank).read("contractor1", "/payments/2")
     with refused("ordered_anew"):
         bank.taken_back(2)

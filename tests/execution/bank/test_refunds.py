@@ -30,6 +30,7 @@ from micro_projects.web.transactions import begin_write
 from support import examined
 from support.desks import desk_lines
 from support.kept import kept
+from support.notifications import count_notifications
 from support.people import People
 from support.terms import takes_office
 
@@ -100,7 +101,7 @@ def test_it_is_ordered_to_the_account_that_was_confirmed_and_found_in_the_statem
     people.sends("finance", f"{at}/undo", reason="对错了")
     (key,) = [one.key for one in match_actions.open_movements(owing.account) if one.refund_id]
     people.sends("finance", at, what=key, reason="没有对错")
-    assert people.sees("worker1", "/letters").count("银行已经退给") == 1
+    assert count_notifications("worker1", "银行已经退给") == 1
 
 
 def test_doctor_finds_nothing_in_a_mistyped_account_that_the_worker_entered_anew(owing: Bank) -> None:

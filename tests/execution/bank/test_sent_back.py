@@ -17,6 +17,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
+from support.notifications import count_notifications
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 OPENING, ADVANCE = Money.yuan(90_000), Money.yuan(4_000)
@@ -140,7 +141,7 @@ def test_nor_once_more_when_its_line_is_matched_anew(bank: Bank, is_confirmed: b
     people.sends("finance", f"{line}/undo", reason="对错了")
     (key,) = re.findall(r'value="([^"]+:[0-9]+)"', people.opens("finance", line).html)
     people.sends("finance", line, what=key, reason="没有对错")
-    assert ProjectPages(bank).letters("contractor1").count("请确认收款") == 1
+    assert count_notifications("contractor1", "请确认收款") == 1
 
 
 def test_a_return_of_more_than_was_asked_back_is_the_bank_s(bank: Bank) -> None:

@@ -17,6 +17,7 @@ from makers.projects import Works
 from micro_projects.execution.funds.pledges import actions as pledges
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
+from support.notifications import count_notifications
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -42,7 +43,7 @@ def test_of_a_returned_advance_a_replaced_firm_is_promised_only_what_it_earned(
     works.replaced()
     assert "request_again" not in pages.waits()
     works.pass_days(31)
-    assert pages.letters("contractor1").count("一直没有请款") == len(done)
+    assert count_notifications("contractor1", "一直没有请款") == len(done)
 
 
 def test_the_account_does_not_count_the_penalty_as_gone_back_at_signing(

@@ -12,6 +12,7 @@ from makers.visits import Visits
 from micro_projects.execution.project import parties
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight.findings import queries
+from support.notifications import count_notifications
 from support.statements import counted
 
 pytestmark = pytest.mark.founded
@@ -99,7 +100,7 @@ def test_an_overdue_finding_escalates_until_it_is_answered(works, visits):
     assert "已提请" not in visits.sees("district", "/letters")
     for days, reminders in ((12, 1), (1, 1), (20, 2)):
         visits = wait(days)
-        assert visits.sees("district", "/letters").count("已提请区里督办") == reminders
+        assert count_notifications("district", "已提请区里督办") == reminders
     assert "代为答复" in visits.presses("officer", url, "/answer", text="财务岗位空缺，已核对").text
     assert list_task_holders(visits, url) == {"auditor"}
 

@@ -23,6 +23,7 @@ from micro_projects.supervision.oversight.findings import queries as findings
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.transactions import begin_write
+from support.notifications import count_notifications
 from support.statements import counted
 from support.terms import leaves, takes_office
 
@@ -186,7 +187,7 @@ def resigns(works: Watched) -> None:
 
 
 def test_who_takes_over_an_answer_is_told_once_and_has_the_whole_time(works: Watched) -> None:
-    finding, visits = held_and_answered(works), Visits(works.app, works.clock)
+    finding = held_and_answered(works)
     works.pass_days(3)
     resigns(works)
     due = places.due_after(works.now, rules.REVIEW_DAYS)
@@ -194,7 +195,7 @@ def test_who_takes_over_an_answer_is_told_once_and_has_the_whole_time(works: Wat
     works.pass_days(3)
     resigns(works)  # the other had it already
     assert findings.finding(finding.code).due_at == due
-    assert [visits.sees(who, "/letters").count("提出人已经卸任，请您") for who in works.seated()] == [1, 1]
+    assert [count_notifications(who, "提出人已经卸任，请您") for who in works.seated()] == [1, 1]
 
 
 def test_a_hold_does_not_end_by_the_silence_of_who_may_not_look(works: Watched) -> None:
@@ -265,11 +266,11 @@ def test_at_the_project_s_end_affairs_are_told_of_an_answer_that_waits(
     works.registered().to_the_end()
     works.evaluating()
     works.pass_days(10)
-    other, visits = works.seated()[1], Visits(works.app, works.clock)
+    other = works.seated()[1]
     works.answered(works.found())
     works.pass_days(6)
     works.pass_days(1)
-    told = [visits.sees(who, "/letters").count("提出人已经卸任，请您") for who in ("affairs", other)]
+    told = [count_notifications(who, "提出人已经卸任，请您") for who in ("affairs", other)]
     assert told == [1, 0]
 
 
