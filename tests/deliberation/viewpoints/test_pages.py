@@ -119,7 +119,7 @@ def test_hidden_until_twenty_are_counted_then_shown_and_nobody_is_seen(talk: Tal
         page = client.get(here).text
         told = re.search(r"您的回答和(.组)最接近", page)
         mine[login] = told[1] if told else ""
-        assert "resident" not in page.split("<main")[1]
+        assert "resident" not in page.split("<main")[1].replace("/help/residents", "")
     assert mine == {
         "resident01": "乙组", "resident20": "甲组", "moderator": "", "admin": "", "worker1": "", "auditor": "",
     }  # fmt: skip

@@ -406,6 +406,7 @@ TOPICS = {
     "paper.": N_("纸质选票"),
     "payment.": N_("付款"),
     "people.": N_("人员和账号"),
+    "procedure.": N_("改走一般程序"),
     "project.": N_("项目实施"),
     "proposal.": N_("提案"),
     "redaction.": N_("遮盖"),
