@@ -107,4 +107,4 @@ def test_an_auditor_who_handles_the_place_is_heard_and_reads_no_papers(works: Wa
     assert "合同抽查" not in visits.sees("officer", "/desk")
     visits.presses("auditor", at, "/hear", draft="初稿")
     assert "提书面意见" in visits.sees("officer", "/desk")
-    assert "/report" not in visits.opens("officer", at).html
+    assert f"{at}/report" not in visits.opens("officer", at).html
