@@ -96,8 +96,8 @@ def test_a_bad_statement_names_its_lines_and_brings_in_nothing(bank: Bank, clien
     answer = upload(finance, "日期,支出,收入,余额\n2026-03-05,x,,1\n昨天,1,,1\n".encode())
     said = answer.get_data(as_text=True)
     assert answer.status_code == 422
-    assert "第2行" in said
-    assert "第3行" in said
+    assert "第 2 行：" in said
+    assert "第 3 行：" in said
     assert upload(finance, b"<!DOCTYPE x><a/>").status_code == 422
     assert "还没有导入对账单" in text(finance, HERE)
 
