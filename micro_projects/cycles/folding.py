@@ -10,18 +10,18 @@ from markupsafe import Markup
 from micro_projects.cycles import pack_table
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import Pack
-from micro_projects.web.i18n.locale import language
+from micro_projects.web.i18n.locale import get_wording_key
 
 
 def folded(cycle: Cycle, before: Cycle | None) -> Markup:
     """Render the cycle's rules as collapsible groups, showing changes from the cycle `before`."""
     last = (before.pack_json, before.year) if before else None
-    return _folded(language(), cycle.pack_json, last)
+    return _folded(get_wording_key(), cycle.pack_json, last)
 
 
 @lru_cache(maxsize=64)
-def _folded(lang: str, pack: str, last: tuple[str, int] | None) -> Markup:
-    """Render a cycle's JSON-encoded rules as collapsible HTML groups, cached per language.
+def _folded(wording: str, pack: str, last: tuple[str, int] | None) -> Markup:
+    """Render a cycle's JSON-encoded rules as collapsible HTML groups, cached per `wording`.
 
     `last` is the previous cycle's (rules JSON, year), for marking changes.
     """

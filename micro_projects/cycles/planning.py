@@ -16,7 +16,7 @@ from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES, En
 from micro_projects.cycles.pack_groups import ENTRIES, GROUPS
 from micro_projects.cycles.pack_table import amount, shown, usual_source
 from micro_projects.cycles.presets import build_pack
-from micro_projects.web.i18n.locale import language
+from micro_projects.web.i18n.locale import get_wording_key
 
 _USUAL = build_pack()
 
@@ -69,35 +69,35 @@ def _line(form: PlanCycle, one: Input, last: Pack | None) -> Line:
     """Build the help text for one rule field of the cycle planning form, comparing it with the previous cycle's
     rules `last`. An untouched default reuses cached HTML.
     """
-    line, was = _usual(language())[one.name], _value(last or _USUAL, one)
+    line, was = _usual(get_wording_key())[one.name], _value(last or _USUAL, one)
     differs = last is not None and form.typed(one) not in (None, was)
     if differs or was != _value(_USUAL, one):
         return replace(line, was=_shown(one, was), differs=differs)
     field = form[one.name]
     if field.raw_data is None and not field.errors:
-        data, written = _untouched(language())[one.name]
+        data, written = _untouched(get_wording_key())[one.name]
         return written if field.data == data else line
     return line
 
 
 @cache
-def _untouched(spoken: str) -> dict[str, tuple[Any, Line]]:
+def _untouched(wording: str) -> dict[str, tuple[Any, Line]]:
     """Return (default value, help text with pre-rendered HTML) for each rule field of the cycle planning form, by
-    field name. Cached per language `spoken`.
+    field name. Cached per `wording`.
     """
     form = PlanCycle(formdata=None, data=dict(as_typed(_USUAL)), meta={"csrf": False})
     rule = get_template_attribute("cycles/_rules.html", "rule")
     return {
         name: (form[name].data, replace(line, written=rule(form[name], line, None)))
-        for name, line in _usual(spoken).items()
+        for name, line in _usual(wording).items()
     }
 
 
 @cache
-def _usual(spoken: str) -> dict[str, Line]:
+def _usual(wording: str) -> dict[str, Line]:
     """Return the default help text of each rule field of the cycle planning form, by field name.
 
-    Cached per language `spoken`.
+    Cached per `wording`.
     """
     return {one.name: _as_usual(one) for entry in ENTRIES.values() for one in inputs(entry)}
 

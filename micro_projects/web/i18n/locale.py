@@ -117,6 +117,11 @@ def adapt_chinese(message: str) -> str:
     return message
 
 
+def get_wording_key() -> str:
+    """Return a cache key for translated text, which differs by language and for a standalone council."""
+    return f"{language()}-standalone" if sole_community.get().standalone else language()
+
+
 class _Standalone(NullTranslations):
     """The messages of either language in a standalone council's words."""
 
