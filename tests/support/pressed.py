@@ -15,7 +15,7 @@ from support.sent_again import ONLY_LOOKS
 
 WRITE_NOTHING = f"""{ONLY_LOOKS}
 front.preferences neighbourhood.follow_post neighbourhood.leave people.find_on_roll people.sign_out voting.tablet_step
-people.register_password api_v1.upload_photo
+people.register_password people.request_sms_code api_v1.upload_photo
 counter.brought founding.open_start people.activate voting.code_typed voting.tablet_typed
 """.split()
 """Endpoints that count as exercised without writing; those on the last line only check a code."""
