@@ -100,6 +100,7 @@ def test_a_field_that_a_template_writes_itself_says_what_stands_in_it() -> None:
     assert found == {
         "templates/deliberation/council/vote_tablet.html",  # a code is not left for the next member
         "templates/disclosure/check_file.html",  # it sends nothing
+        "templates/disclosure/check_bundle.html",  # it sends nothing
     }
 
 
