@@ -182,4 +182,8 @@ def test_a_reimbursement_counts_by_its_receipts_and_its_photo_is_compared(inside
     assert with_contracts(["QH/"], {})[2] == []
     sign_in(client, "auditor")
     (link,) = re.findall(r'href="(/audit/flags/reused_photo[^"]+)"', client.get("/audit").text)
-    assert re.findall(r"([\w-]+)的照片</a>", client.get(link).text) == codes
+    photos = re.findall(r'<a href="(/files/[^"]+)">([\w-]+)的照片', client.get(link).text)
+    assert [code for _, code in photos] == codes
+    for url, _ in photos:
+        with client.get(url) as photo:
+            assert photo.mimetype.startswith("image/")
