@@ -417,7 +417,7 @@ def _one(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Heading
 def _two(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Headings | None:
     """Read rows `at` and `at + 1` as a two-row heading, or return None if they cannot be one.
 
-    An upper cell applies to all the columns it spans.
+    An upper cell applies to all the columns it spans, and may be either end of their names.
     """
     if at + 1 >= len(sheet.rows):
         return None
@@ -430,7 +430,7 @@ def _two(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Heading
         top, under = _text(above, place), _text(below, place)
         over = top or over
         if under:
-            joined[place] = (over + under, under, *([top] if top else []))
+            joined[place] = (over + under, under, under + over, *([top] if top else []))
         elif top:
             joined[place] = (top,)
     return _placed(sheet, at, at + 2, joined | _of_others(sheet, at), names)

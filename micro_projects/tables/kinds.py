@@ -50,6 +50,7 @@ _APOSTROPHES = "'\u2019\u2018`"
 EXPONENT = re.compile(r"[+-]?\d+(?:\.\d+)?E\+?\d+", re.IGNORECASE)
 _DASHES = str.maketrans(dict.fromkeys("‐‑‒–—―−﹣－ー", "-"))
 _NONE = frozenset({"", "无", "没有", "暂无", "不详", "-", "--", "/", "\\", "0", "none", "n/a"})  # zh only
+_NO_AMOUNT = re.compile(r"[-—/\\]+|暂?无")  # zh only
 _OTHER_ID = re.compile(r"[0-9A-Z]{6,24}")
 _WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 _MOBILE = re.compile(r"(?:\+?86|0086)?(1[0-9]{10})")
@@ -246,8 +247,8 @@ def _scale(typed: str, heading: str) -> int:
 
 
 def _amount(value: Value, written: ColumnFormat) -> Money | None:
-    """Parse an amount using the unit in the column's heading."""
-    return money(value, written.heading)
+    """Parse an amount using the unit in the column's heading. A stroke or "none" is an empty cell."""
+    return None if _NO_AMOUNT.fullmatch(compact(value)) else money(value, written.heading)
 
 
 def _whole(value: Value, _: ColumnFormat) -> int:

@@ -187,7 +187,7 @@ LEDGER = Table(
             "进展情况",
             _build_choice(STAGES, _STAGE_WORDS),
             "项目状态 当前状态 状态 实施状态 项目进展 当前进展 进展 当前阶段 阶段 完成情况 "
-            "实施情况 办理情况 推进情况 项目进度 实施进度 当前进度 进度 status",
+            "实施情况 办理情况 推进情况 项目进度 实施进度 当前进度 进度 是否完成 是否完工 是否办结 status",
             required=True,
         ),
         Column("unit", "金额单位", kinds.choice({"元": "元", "万元": "万元"}, "")),

@@ -75,3 +75,29 @@ def test_notes_what_it_fills_in_and_a_wrong_total():
     assert [fault.why for fault in read("莲花,书法班,2000,进行中", headings=headings).read.faults] == [
         reading.NO_PAID
     ]
+
+
+@pytest.mark.parametrize("placeholder", ["/", "／", "\\", "——", "无", "暂无"])
+def test_a_placeholder_is_an_empty_amount(placeholder):
+    assert [entry.line.paid for entry in read(RUNNING.replace("15000", placeholder)).entries] == [None]
+
+
+def test_an_unknown_amount_is_not_taken_for_nothing():
+    assert [fault.key for fault in read(RUNNING.replace("15000", "不详")).read.faults] == ["paid"]
+
+
+@pytest.mark.parametrize("group", ["资金（万元）", "金额（万元）"])
+def test_a_group_heading_completes_the_amounts_below_it(group):
+    headings = f"2025年台账\n社区,项目名称,{group},,,状态\n,,批复,合同,支付,"
+    ((_, _, line),) = read("莲花,坡道,5,4.8,1.2,施工中", headings=headings).entries
+    assert [line.budget, line.contracted, line.paid] == [Money.yuan(n) for n in (50_000, 48_000, 12_000)]
+
+
+def test_a_yes_or_no_column_is_the_stage_once_its_values_are_explained():
+    row, headings = "莲花,坡道,5000,是", "2025年台账\n社区,项目名称,预算（元）,是否完成"
+    assert [(fault.key, fault.value) for fault in read(row, headings=headings).read.faults] == [
+        ("stage", "是")
+    ]
+    assert (
+        read(row, headings=headings, values={"stage": {"是": "已完成"}}).entries[0].line.stage == "finished"
+    )
