@@ -80,6 +80,9 @@ def issue_activation_code(by: Actor, firm: Contractor, now: datetime) -> str:
     """Return a new code with which an invited provider opens its account; earlier codes stop working."""
     area = require_found(queries.find_inviting_area(firm), rules.NOT_INVITED)
     permit(by, "project.invite_provider", area.id, area.path)
+    # Whoever holds the code can act as the provider, so the limits on changing its representative apply.
+    require_found(firm_queries.office_for(by, firm), WORKS_ELSEWHERE)
+    require_untied(by.id, firm.id, now)
     codes = activation.draw([firm.person_id])
     activation.put_in_force(by, area.id, codes, now)
     return codes[firm.person_id]

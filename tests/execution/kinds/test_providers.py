@@ -4,15 +4,19 @@ import re
 
 import pytest
 
+from makers.bank import refused
 from makers.projects import SUPERVISOR, credit
+from micro_projects.community.people import queries as people
 from micro_projects.demo.visitor import Stuck
 from micro_projects.execution.firms.rules import check_sign
 from micro_projects.execution.procurement import award_actions
 from micro_projects.execution.project import award_queries, queries
+from micro_projects.execution.providers import actions as providers
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.transactions import begin_write
 from support.examined import findings
+from support.terms import takes_office
 
 pytestmark = pytest.mark.founded
 
@@ -40,6 +44,15 @@ def test_an_officer_invites_a_social_organisation_that_opens_its_own_account(for
     assert DETAILS["name"] in provider.get("/contractor").html
     with pytest.raises(Stuck, match="还没有账号的单位"):
         officer.send(page, "/activation-code")
+
+
+def test_an_officer_tied_to_a_provider_gets_no_activation_code(works, forms):
+    takes_office(works.founded, "resident40", "officer", "FT")
+    with begin_write() as now:
+        details = works.firm(9, holders=(people.secret(works.as_("resident40").id, "name"),))
+        firm = providers.invite_provider(works.as_("officer"), details, "何社长", now, on_paper=True)
+    with refused("tied_to_firm"), begin_write() as now:
+        providers.issue_activation_code(works.as_("resident40"), firm, now)
 
 
 @pytest.mark.integration
