@@ -152,6 +152,15 @@ def test_no_money_passes_between_batches_while_one_is_frozen(first, frozen):
     assert get_last_posting(first.cycle_id).id == before
 
 
+def test_a_freeze_of_the_first_batch_is_not_shown_as_the_whole_years(first, client):
+    open_batch(first)
+    with begin_write() as now:
+        order = freezes.ask(first.as_("district"), first.cycle, first.cycle.subject, "court", "裁定1号", now)
+        freezes.confirm(first.as_("finance"), first.cycle, order, now)
+    assert "第1批的全部资金（其他批次要分别冻结）" in client.get("/c/FT-LH/2026/money/freezes/1").text
+    assert "这一批的钱被冻结" in client.get("/c/FT-LH/2026/money").text
+
+
 def carry_everything(story):
     council = Council(story.app, story.clock, story.founded)
     council.convene()

@@ -36,10 +36,7 @@ def new_freeze(place: str, year: Slug) -> Any:
     """Show and handle the form for recording an order to freeze a cycle's or project's funds."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskFreeze()
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
-    whole = _("%(cycle)s的全部资金，包括各个项目的", cycle=format_period(year))
-    if len(cycles.list_batches(community.id, cycle.year)) > 1:
-        whole = _("第%(batch)d批的全部资金（其他批次要分别冻结）", batch=cycle.batch)
-    offered = {cycle.code: whole} | titles(cycle.id)
+    offered = {cycle.code: _describe_scope(cycle)} | titles(cycle.id)
     form.of.choices = [SelectChoice(code, label) for code, label in offered.items()]
 
     def do(now: datetime) -> int:
@@ -77,12 +74,20 @@ def freeze(place: str, year: Slug, number: int) -> Any:
         row=row,
         kind=kind,
         code=code,
+        scope=_("项目%(code)s", code=code) if kind == "project" else _describe_scope(cycle),
         year=year,
         confirms=works and who is not None and _confirms(who, cycle, row),
         asks=may(who, "funds.ask_freeze", cycle.place_id, cycle.path),
         works=works,
         rules=rules,
     )
+
+
+def _describe_scope(cycle: Cycle) -> str:
+    """Return what a freeze of this cycle covers: the year's money only if there is no other batch."""
+    if len(cycles.list_batches(cycle.place_id, cycle.year)) > 1:
+        return str(_("第%(batch)d批的全部资金（其他批次要分别冻结）", batch=cycle.batch))
+    return str(_("%(cycle)s的全部资金，包括各个项目的", cycle=format_period(cycle.slug)))
 
 
 def _confirms(who: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
