@@ -104,6 +104,14 @@ class TestInACommunity:
         assert "一般程序" in client.get(f"/proposals/{large.code}").text
         assert [one.due.code for one in due_motions(small.place_id, batch.now)] == [small.code]
 
+    def test_conditions_pages_give_only_the_simplified_deadline(self, batch, client):
+        small = batch.review(OTHER, price=Money.yuan(9_000))
+        batch.close_window()
+        batch.clear_notice(small, "D1")
+        for url in (f"/proposals/{small.code}/conditions", "/c/FT-LH/2026/conditions"):
+            page = client.get(url).text
+            assert ("商议公开期满前备齐" in page, "25 个工作日" in page) == (True, False)
+
     def test_a_session_is_called_during_the_notice_but_cannot_vote_before_it_clears(self, batch):
         batch.review()
         batch.close_window()

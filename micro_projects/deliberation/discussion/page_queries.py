@@ -188,13 +188,13 @@ def legality_rows(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
 
 
 def _first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
-    """Build the query for the time of the cycle's first deliberation notice (D2) and the latest working-day
-    calendar version, as one row of the proposal page's union query.
+    """Build the query for the time of the standard procedure's first deliberation notice (D2) and the latest
+    working-day calendar version, as one row of the proposal page's union query.
     """
     first = func.min(Notice.posted_at)
     calendar = select(func.coalesce(func.max(CalendarVersion.id), 0)).scalar_subquery()
     row = condition_rows.columns(cast(proposal_id, Integer), literal("D2"), at=first, version=calendar)
-    return select(*row).where(Notice.cycle_id == cycle_id, Notice.kind == "D2")
+    return select(*row).where(Notice.cycle_id == cycle_id, Notice.kind == "D2", ~Notice.simplified)
 
 
 def _visits(proposal_id: int, now: datetime) -> list[Select[*tuple[Any, ...]]]:

@@ -23,7 +23,7 @@ from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise
 from micro_projects.proposals.conditions.rows import Row
 from micro_projects.proposals.conditions.rules import Aspect, Line, Standing
-from micro_projects.proposals.proposal import page_queries, queries
+from micro_projects.proposals.proposal import page_queries
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -64,11 +64,8 @@ def risk_stands(proposal: Proposal) -> bool:
 
 
 def freeze_by(cycle: Cycle) -> datetime | None:
-    """Return the earliest time the cycle's ballot may be frozen, or None before its first deliberation notice (D2)
-    is posted (P10).
-    """
-    first = queries.first_notice(cycle.id, "D2")
-    return freezes(cycle, first.posted_at if first else None)
+    """Return when the standard procedure's ballot may be frozen, or None before its deliberation notice."""
+    return find_deadline(cycle, simplified=False)
 
 
 def find_deadline(cycle: Cycle, simplified: bool) -> datetime | None:
