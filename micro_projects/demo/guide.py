@@ -71,7 +71,7 @@ def enter_as() -> Any:
     require(stands and role in ("resident", "moderator", "auditor"), NOT_HERE)
     stand = min(stands, key=lambda one: one.station != ("council" if role == "moderator" else "voting"))
     if role == "auditor":
-        login, url = "auditor", url_for("audits.desk")
+        login, url = "auditor", url_for("reports.open_compliance")
     elif role == "moderator":
         login = next(one for one in casting.EVERY if one.code == stand.place).login("moderator")
         url = f"{stand.url}/chair" if stand.url.startswith("/sessions/") else url_for("front.desk")

@@ -27,7 +27,7 @@ def test_form_fields_and_visitors_own_sentences_stay_as_written():
 def test_one_click_for_each_role_and_a_ballot_in_english(app):
     with browser(app) as client:
         visitor = Visitor(client, "")
-        for role, ending in (("auditor", "/audit"), ("moderator", "/chair"), ("resident", "/vote")):
+        for role, ending in (("auditor", "/disclosures"), ("moderator", "/chair"), ("resident", "/vote")):
             page = visitor.submit("/", "/demo/enter", demo_role=role)
             assert page.path.endswith(ending)
         client.headers["Accept-Language"] = "en"
