@@ -4,7 +4,7 @@
     cd OLD && PYTHONPATH=. python …/tests/migrations/second_release.py HOME …/tests/migrations/second_release.tar.xz
 
 Two proposals go through deliberation and the residents' vote. One project is then left under way, with a contract
-and its first milestone paid.
+and its first milestone paid. `third_release.tar.xz` was made in the same way by release 1.0.0 (630237d).
 """
 
 from __future__ import annotations

@@ -75,7 +75,10 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("release", "gated"), [("first_release", {True, False}), ("second_release", {True})])
+@pytest.mark.parametrize(
+    ("release", "gated"),
+    [("first_release", {True, False}), ("second_release", {True}), ("third_release", {True})],
+)
 def test_it_is_whole_after_init_and_its_pages_open(
     before: dict[str, Counter[Any]], migrated: None, home: Path, app: Flask, client: Client, gated: set[bool]
 ) -> None:
