@@ -54,8 +54,8 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
 
         def render_field(self, field: Any, render_kw: dict[str, Any]) -> Any:
             """Render a length limit for `text_counter.js`, because ``maxlength`` cuts pasted text silently."""
-            is_text = field.type in ("StringField", "TextAreaField", "RowsField", "AltField")
-            if is_text and self.csrf and field.flags.maxlength and "maxlength" not in render_kw:
+            is_text = isinstance(field, TextAreaField) or field.type in ("StringField", "AltField")
+            if is_text and field.flags.maxlength and "maxlength" not in render_kw:
                 g.has_text_limit = True
                 render_kw = render_kw | {"maxlength": False, "data-limit": field.flags.maxlength}
             return super().render_field(field, render_kw)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any
 
-from flask import Flask, request
+from flask import Flask, g, request
 from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup, escape
@@ -66,7 +66,13 @@ def sent_to(endpoint: str, **where: object) -> Mapping[str, str]:
     return request.form if ours else {}
 
 
+def limit_text(most: int) -> Markup:
+    """Return the attribute that gives a hand-written field a counter. The view must refuse longer text."""
+    g.has_text_limit = True
+    return Markup('data-limit="%d"') % most
+
+
 def init(app: Flask) -> None:
     """Install the escaping gettext functions. Call after Flask-Babel, whose versions treat messages as safe HTML."""
     app.jinja_env.globals.update(_=_gettext, gettext=_gettext, ngettext=_ngettext, sent_to=sent_to)
-    app.jinja_env.globals.update(pgettext=_pgettext, npgettext=_npgettext)
+    app.jinja_env.globals.update(pgettext=_pgettext, npgettext=_npgettext, limit_text=limit_text)

@@ -10,6 +10,8 @@ from html import unescape
 _VOID = frozenset("area base br col embed hr img input link meta source track wbr".split())
 _LOOKED_AT = frozenset("html h1 h2 h3 h4 h5 h6 script style img select textarea input".split())
 """Elements that matter without any attribute."""
+LONGEST_CODE = 60
+"""Only fields for codes and search words may stop the typing; longer ones get a counter."""
 _TYPED = frozenset("text search email tel url password number date time file checkbox radio".split())
 _SILENT = frozenset(("script", "style", "pre", "code", "textarea"))
 _REFUSING = frozenset(("errors", "error", "refusal"))
@@ -129,6 +131,8 @@ class _Page:
                 self.found.append(f"the form of {name} sends no files")
             if method == "get" and kind in ("text", "search") and "maxlength" not in a:
                 self.found.append(f"{name} takes more than an address holds")
+            if method == "post" and kind == "text" and int(a.get("maxlength", 0)) > LONGEST_CODE:
+                self.found.append(f"{name} cuts pasted text silently; use limit_text()")
 
     def _references(self, tag: str, a: dict[str, str]) -> None:
         """Record the ids that an element refers to by label, ARIA attribute or fragment link."""

@@ -179,6 +179,12 @@ NOT_LEFT_OUT = Refusal(
     N_("不列入的，请勾上；要列入的，请清空那一项的理由。"),
     422,
 )
+REASON_TOO_LONG = Refusal(
+    "omission_reason_too_long",
+    N_("不列入的理由“%(typed)s…”超过了%(most)d个字。"),
+    N_("请写短一些再提交。"),
+    422,
+)
 NOBODY_CHOSEN = Refusal("nobody_chosen", N_("没有选成员。"), N_("请先勾选成员，再按按钮。"), 422)
 MEMBERS_SIGN = Refusal(
     "members_sign",

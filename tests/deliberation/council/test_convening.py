@@ -170,6 +170,14 @@ def test_a_reason_for_leaving_out_needs_its_tick(council: Council, waiting: Wait
     assert browser.post(new, data=when | {why: "无"}).status_code == 303
 
 
+def test_a_long_reason_for_leaving_out_is_refused_and_not_cut(council, waiting):
+    browser, key = council.app.test_client(), "proposal.advance:X-1"
+    browser.post("/sign-in", data={"login": "moderator", "password": PASSWORD, "next": ""})
+    typed = {"starts_at": "2026-03-07T19:00", "venue": "二楼", f"out-{key}": "y", f"why-{key}": "缺" * 201}
+    page = browser.post("/c/FT-LH/sessions/new", data=typed)
+    assert (page.status_code, "超过了200个字" in page.text) == (422, True)
+
+
 @pytest.mark.parametrize("venue", ["", "二楼会议室"])
 def test_a_refused_form_shows_nothing_of_what_waits_to_another_community(
     council: Council, waiting: Waiting, venue: str

@@ -39,6 +39,7 @@ from micro_projects.web.preview import publish
 
 NUMBER, OUT, WHY = "number-", "out-", "why-"
 """Prefixes of the form fields for one due motion, each followed by the motion's key."""
+LONGEST_REASON = 200
 
 
 class Line(NamedTuple):
@@ -89,6 +90,7 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
         may=[_(committee_rules.MAY[one]) for one in board.purposes] if meets and board else [],
         required=required,
         left=left,
+        longest_reason=LONGEST_REASON,
         pack=pack,
         earliest=earliest,
         until=min((d.due.until for d in due if d.due.until and earliest < d.due.until), default=None),
@@ -106,7 +108,7 @@ def _line(due: DueMotion, n: int) -> Line:
         due.purpose in convening_rules.OPTIONAL,
         typed.get(NUMBER + due.key, str(n))[:4],
         OUT + due.key in typed,
-        typed.get(WHY + due.key, "")[:200],
+        typed.get(WHY + due.key, ""),
     )
 
 
@@ -153,13 +155,16 @@ def _order() -> dict[str, int]:
 def _left_out() -> dict[str, str]:
     """Return the submitted reason for each motion left off the agenda, by key.
 
-    Raises `Refused` if a reason is given for a motion that is not left out.
+    Raises `Refused` if a reason is too long, or given for a motion that is not left out.
     """
     keys = [k.removeprefix(OUT) for k in request.form if k.startswith(OUT)]
     for name, why in request.form.items():
         if name.startswith(WHY) and name.removeprefix(WHY) not in keys:
             require(adds_nothing(why), refusals.NOT_LEFT_OUT, typed=why.strip()[:20])
-    return {key: request.form.get(WHY + key, "").strip()[:200] for key in keys}
+    reasons = {key: request.form.get(WHY + key, "").strip() for key in keys}
+    for why in reasons.values():
+        require(len(why) <= LONGEST_REASON, refusals.REASON_TOO_LONG, typed=why[:20], most=LONGEST_REASON)
+    return reasons
 
 
 @bp.get("/sessions/<code>/supplement")
