@@ -6,7 +6,7 @@ const counters = new WeakMap();
 function update(input) {
   const limit = Number(input.dataset.limit);
   const length = [...input.value.trim()].length;
-  if (!counters.has(input)) {
+  if (!counters.get(input)?.isConnected) {
     if (length < limit * SHOWN_FROM) return;
     counters.set(input, document.createElement("p"));
     counters.get(input).setAttribute("role", "status");
