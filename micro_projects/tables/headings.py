@@ -417,7 +417,7 @@ def _one(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Heading
 def _two(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Headings | None:
     """Read rows `at` and `at + 1` as a two-row heading, or return None if they cannot be one.
 
-    An upper cell applies to all the columns it spans, and may be either end of their names.
+    An upper cell applies to all the columns it spans, as a prefix or a suffix of their headings.
     """
     if at + 1 >= len(sheet.rows):
         return None

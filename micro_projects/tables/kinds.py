@@ -205,10 +205,10 @@ def _day_or(words: frozenset[str], value: Value, written: ColumnFormat) -> date 
 def money(value: Value, heading: str = "") -> Money | None:
     """Parse a possibly negative amount in the unit named by the cell, else by `heading`.
 
-    Returns None for a dash; raises `CellError` if it is invalid.
+    Returns None for a placeholder such as a dash or slash; raises `CellError` if it is invalid.
     """
     typed = compact(value)
-    if typed in ("-", "--"):
+    if _NO_AMOUNT.fullmatch(typed):
         return None
     _require_one(value, NOT_AMOUNT)
     bare = typed.lstrip(_APOSTROPHES)
@@ -247,8 +247,8 @@ def _scale(typed: str, heading: str) -> int:
 
 
 def _amount(value: Value, written: ColumnFormat) -> Money | None:
-    """Parse an amount using the unit in the column's heading. A stroke or "none" is an empty cell."""
-    return None if _NO_AMOUNT.fullmatch(compact(value)) else money(value, written.heading)
+    """Parse an amount using the unit in the column's heading."""
+    return money(value, written.heading)
 
 
 def _whole(value: Value, _: ColumnFormat) -> int:
