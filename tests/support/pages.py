@@ -11,7 +11,7 @@ _VOID = frozenset("area base br col embed hr img input link meta source track wb
 _LOOKED_AT = frozenset("html h1 h2 h3 h4 h5 h6 script style img select textarea input".split())
 """Elements that matter without any attribute."""
 LONGEST_CODE = 60
-"""Only fields for codes and search words may stop the typing; longer ones get a counter."""
+"""Only fields for codes and search words may use `maxlength`; longer ones get a counter."""
 _TYPED = frozenset("text search email tel url password number date time file checkbox radio".split())
 _SILENT = frozenset(("script", "style", "pre", "code", "textarea"))
 _REFUSING = frozenset(("errors", "error", "refusal"))
