@@ -18,10 +18,10 @@ from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from micro_projects.community.delivery.template_rules import REQUIRED, TEMPLATES
 from micro_projects.kernel import atomic_file, shared_folder
 from micro_projects.kernel.clock import Clock, KeptClock, RehearsalClock, clock_from
 from micro_projects.kernel.hostnames import exchanged
+from micro_projects.kernel.sms_templates import REQUIRED, TEMPLATES
 
 PREFIX = "MICRO_PROJECTS_"
 LOCALES = ("zh", "en")

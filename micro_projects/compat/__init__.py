@@ -1,6 +1,4 @@
 """Backward compatibility for programs written against earlier releases (docs/reference/compatibility.md).
 
 Start with `imports.py`, which serves the aliases in `moved_modules.txt` and `moved_names.txt`.
-
-Keep this file free of imports: evidence bundles ship it with `tuples.py` and `keywords.py`, without the rest.
 """

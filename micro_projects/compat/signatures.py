@@ -3,29 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import wraps
-from typing import Any, TypeVar, cast
+from typing import Any
+
+from micro_projects.kernel.arguments import accept_old_call
 
 Function = Callable[..., Any]
-F = TypeVar("F", bound=Function)
-
-
-def _both(is_older: Function, older: Function) -> Callable[[Function], Function]:
-    """Return a backward-compatibility decorator: calls for which `is_older(*args)` is true go through
-    `older(function, *args)`, others straight to the function.
-    """
-
-    def reshape(today: Function) -> Function:
-        """Wrap the current function so that it also accepts its old arguments."""
-
-        @wraps(today)
-        def call(*args: Any, **named: Any) -> Any:
-            """Call the current function, through the adapter if the arguments have the old form."""
-            return older(today, *args, **named) if is_older(*args, **named) else today(*args, **named)
-
-        return call
-
-    return reshape
 
 
 def _to_one(today: Function, person_id: int, *args: Any, **named: Any) -> Any:
@@ -65,46 +47,20 @@ def _packs(today: Function, lines: Any) -> Any:
     return today([SimpleNamespace(title=_("规则"), lines=lines)], None) if lines else []
 
 
-def accept_single_claim(pay: F) -> F:
-    """Decorate `demo.executing.pay` to also accept its old ``work, what, amount`` arguments instead of a list of
-    them.
-    """
-
-    def is_old(*args: Any, **named: Any) -> bool:
-        """Return whether the call has the four arguments of the old signature."""
-        return len(args) + len(named) == 4
-
-    def call(today: Function, stage: Any, work: Any, what: str, amount: Any) -> Any:
-        """Call the demo's current payment step with the old single claim wrapped in a list."""
-        return today(stage, [(work, what, amount)])
-
-    return cast(F, _both(is_old, call)(pay))
-
-
-def accept_code_keyword(see_through: F) -> F:
-    """Decorate `demo.proposing.see_through` to also accept its old ``code=`` keyword."""
-
-    def call(today: Function, stage: Any, code: str, **named: Any) -> Any:
-        """Call the current demo function with the old ``code=`` keyword passed by position."""
-        return today(stage, code, **named)
-
-    return cast(F, _both(lambda *args, **named: "code" in named, call)(see_through))
-
-
-_TO_ONE = _both(
+_TO_ONE = accept_old_call(
     lambda *args, **named: "person_id" in named or any(isinstance(a, int) for a in args[:1]), _to_one
 )
 OLD_SIGNATURES: dict[str, dict[str, Callable[[Function], Function]]] = {
     "micro_projects.voting.code_letters": {"printed": _TO_ONE, "checked_in": _TO_ONE},
     "micro_projects.voting.paper_letters": {"handed_in": _TO_ONE},
     "micro_projects.voting.ballot_pages": {
-        "cast": _both(lambda *args, **named: len(args) + len(named) == 4, _cast)
+        "cast": accept_old_call(lambda *args, **named: len(args) + len(named) == 4, _cast)
     },
     "micro_projects.notices.printing": {
-        "packs": _both(lambda *args, **named: len(args) + len(named) == 1, _packs)
+        "packs": accept_old_call(lambda *args, **named: len(args) + len(named) == 1, _packs)
     },
     "micro_projects.deliberation.comment_views": {
-        "discussion_page": _both(
+        "discussion_page": accept_old_call(
             lambda *args, **named: "question" in named or any(hasattr(a, "validate") for a in args[2:3]),
             _discussion,
         )

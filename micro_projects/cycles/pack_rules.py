@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.pack import Pack
 from micro_projects.cycles.pack_entry import ONE, SEVERAL, YES, Entry
 from micro_projects.cycles.pack_groups import ENTRIES, voting
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
+from micro_projects.kernel.tuples import unpacks_until
 
 WRONG_PACK = Refusal(
     "wrong_pack", N_("实施细则里有一条不合规定：%(what)s"), N_("请改好这一项，再提交一次。"), 422

@@ -8,8 +8,8 @@ from datetime import datetime, time, timedelta
 from itertools import cycle
 
 from micro_projects.community.people.models import Account
-from micro_projects.compat.signatures import accept_single_claim
 from micro_projects.demo import meeting, proposing
+from micro_projects.demo.old_signatures import accept_single_claim
 from micro_projects.demo.pictures import illustrate
 from micro_projects.demo.stage import Stage
 from micro_projects.execution import hookspecs as project_hooks

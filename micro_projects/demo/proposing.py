@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from functools import partial
 
-from micro_projects.compat.signatures import accept_code_keyword
 from micro_projects.demo.ideas import Idea
+from micro_projects.demo.old_signatures import accept_code_keyword
 from micro_projects.demo.pictures import illustrate, picture
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.visitor import Page

@@ -11,11 +11,11 @@ from markupsafe import Markup
 from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook
+from micro_projects.kernel.tuples import unpacks_until
 
 
 @unpacks_until("mended")

@@ -5,15 +5,21 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from typing import Any, NamedTuple
 
 from micro_projects.community.people.role_conflicts import Conflict
 from micro_projects.community.places.naming import LEVELS, Key
 from micro_projects.kernel.refusal import N_
-from micro_projects.tables import Layout
+from micro_projects.tables import Layout, Read
 
-if TYPE_CHECKING:
-    from micro_projects.founding.sheets import Listed
+
+class Listed(NamedTuple):
+    """A parsed table and the name of its sheet."""
+
+    sheet: str
+    name: str
+    """A key of `sheets.LISTS`."""
+    read: Read
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.founding import blocks, lines, words
 from micro_projects.founding.columns import COLUMNS
-from micro_projects.founding.plan import Line, Remark
+from micro_projects.founding.plan import Line, Listed, Remark
 from micro_projects.founding.rules import NOT_FILLED
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.tables import (
     Choices,
     Column,
@@ -104,15 +104,6 @@ OF_PEOPLE = N_(
     "要登记人员，请说明这张表列的是工作人员还是议事会成员。"
 )
 NO_NAMES = N_("没有认出哪一列是姓名，请说明。")
-
-
-class Listed(NamedTuple):
-    """A parsed table and the name of its sheet."""
-
-    sheet: str
-    name: str
-    """A key of `LISTS`."""
-    read: Read
 
 
 @unpacks_until("unread")

@@ -24,7 +24,6 @@ from sqlalchemy.orm import contains_eager
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.cycles.station_rules import Posted, Window
 from micro_projects.db.expressions import starts_with
@@ -38,6 +37,7 @@ from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, ordinal_to_slug
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import HOLDING
 from micro_projects.proposals.listing.models import ProposalCount

@@ -1,14 +1,15 @@
 """Parsing of imported tables: spreadsheets, text files and pasted rows.
 
-Declare the expected columns as a `Table` (`columns.py`), load the file with `read_workbook` (`workbook.py`), and
+Declare the expected columns as a `Table` (`columns.py`), load the file with `read_workbook` (`loading.py`), and
 get rows and errors from `read` (`reading.py`, the file to read first). `kinds.py` parses cells; `guessing.py`
 matches unknown headings; `choices.py` holds the user's corrections; `writing.py` exports.
 """
 
 from micro_projects.tables.choices import Choices, Layout
 from micro_projects.tables.columns import Column, Kind, Table
+from micro_projects.tables.loading import read_workbook
 from micro_projects.tables.reading import Note, Read, read
-from micro_projects.tables.workbook import LARGEST, Sheet, Workbook, read_workbook
+from micro_projects.tables.workbook import LARGEST, Sheet, Workbook
 
 __all__ = [
     "LARGEST",

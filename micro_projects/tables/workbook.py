@@ -1,4 +1,4 @@
-"""Load any supported file format as sheets of cells."""
+"""Workbooks and sheets of raw cells, independent of the file format."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, time, timedelta
 
-from micro_projects.kernel.refusal import N_, Refusal, Refused, require
+from micro_projects.kernel.refusal import N_, Refusal, require
 
 _FENCE = re.compile(r"^[ \t]*```[^\r\n]*", re.MULTILINE)
 LARGEST = 32 * 1024 * 1024
@@ -84,33 +84,12 @@ class Workbook:
             yield (Sheet("", delimited.cut(self.text, mark)),)
 
 
-def read_workbook(data: bytes, name: str = "") -> Workbook:
-    """Load XLSX, XLS, ODS, CSV, TSV or an HTML table, detected by content (`name` is unused).
-
-    Raises `Refused` if the file is empty, too big or of another type.
-    """
-    from micro_projects.tables import delimited, marked_up, spreadsheet
-
-    require(len(data) <= LARGEST, TOO_BIG, most=LARGEST // 1024 // 1024)
-    start = data[:512].lstrip(b"\xef\xbb\xbf\r\n\t ")
-    require(start, EMPTY)
-    for sign, kind in KINDS.items():
-        if start.startswith(sign):
-            raise Refused(OTHER_KIND, kind=kind)
-    if spreadsheet.is_one(data):
-        return Workbook(spreadsheet.sheets(data))
-    text = delimited.decoded(data)
-    if marked_up.is_one(text):
-        return Workbook(marked_up.sheets(text))
-    return Workbook(text=_unfenced(text))
-
-
 def pasted(text: str) -> Workbook:
     """Return pasted or typed rows as a workbook. Raises `Refused` (422) if the text is blank."""
     require(text.strip(), EMPTY)
-    return Workbook(text=_unfenced(text))
+    return Workbook(text=remove_code_fences(text))
 
 
-def _unfenced(text: str) -> str:
+def remove_code_fences(text: str) -> str:
     """Remove Markdown code fences around rows pasted from a chat, preserving line numbers."""
     return _FENCE.sub("", text) if text.lstrip().startswith("```") else text

@@ -5,15 +5,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import DeskItem
 from micro_projects.kernel.hooks import Event, Hook, KindHook
-
-if TYPE_CHECKING:
-    from micro_projects.web.preview import WouldPublish
-    from micro_projects.web.sole_community import SoleCommunity
+from micro_projects.web import sole_community
+from micro_projects.web.pending_disclosure import WouldPublish
 
 
 @KindHook
@@ -36,6 +33,5 @@ def backup_restored(backup_time: datetime, now: datetime, /) -> None:
     """A backup was restored, so everything that happened after `backup_time` is lost."""
 
 
-@Hook
-def find_sole_community() -> SoleCommunity | None:
-    """Return whether the installation serves one community without a district; None before setup."""
+# Declared beside its caller, because the translation code that this module imports depends on it.
+find_sole_community = sole_community.find_sole_community

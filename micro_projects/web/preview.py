@@ -11,8 +11,7 @@ import hashlib
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import datetime
 from typing import Any
 
 from flask import Flask, current_app, g, redirect, request
@@ -22,8 +21,8 @@ from micro_projects.kernel import canonical, pii, text
 from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.context import get_actor_or_none
-from micro_projects.web.i18n.messages import Sentence
 from micro_projects.web.idempotency import FIRST, ONCE, PAGE
+from micro_projects.web.pending_disclosure import WouldPublish
 from micro_projects.web.security import referring_path, same_site
 from micro_projects.web.transactions import begin_write
 
@@ -32,8 +31,6 @@ SEEN, BACK, FROM = "preview-seen", "preview-back", "preview-from"
 KEPT = "-kept"
 """Suffix of the field that refers to a file uploaded before the preview."""
 KEPT_SECONDS = 6 * 3600
-DRAWN = "lot."
-"""Prefix of random draw disclosures. Their content is left out of the digest because each run generates new codes."""
 _OURS = frozenset({SEEN, BACK, FROM, ONCE, FIRST, "csrf_token"})
 
 NOT_YET = Refusal(
@@ -42,59 +39,6 @@ NOT_YET = Refusal(
     N_("改好以后再提交，会再给您看一遍要公开的内容。"),
     200,
 )
-
-
-@dataclass(frozen=True, slots=True)
-class WouldPublish:
-    """A disclosure as it would be written to the public log."""
-
-    kind: str
-    sentence: Sentence
-    facts: Mapping[str, Any]
-    attachments: Mapping[str, tuple[str, bytes]]
-    """Media type and content, by attachment name."""
-    place: str
-    subject: str | None
-    reason_code: str | None
-    supersedes: int | None
-    at: datetime
-
-    def told(self) -> canonical.Value:
-        """Return the content to hash for the preview digest, without random values or the current time."""
-        if self.kind.startswith(DRAWN):
-            return [self.kind, self.place, self.subject]
-        moments = {zone.isoformat(timespec=spec) for zone in _zones(self.at) for spec in ("auto", "seconds")}
-        told: canonical.Value = _without(
-            {
-                "attachments": {
-                    name: [media, hashlib.sha256(body).hexdigest()]
-                    for name, (media, body) in self.attachments.items()
-                },
-                "facts": dict(self.facts),
-                "kind": self.kind,
-                "place": self.place,
-                "reason_code": self.reason_code,
-                "sentence": [self.sentence.msgid, self.sentence.kept()],
-                "subject": self.subject,
-                "supersedes": self.supersedes,
-            },
-            moments,
-        )
-        return told
-
-
-def _zones(at: datetime) -> tuple[datetime, datetime]:
-    """Return the time in its own zone and in UTC."""
-    return at, at.astimezone(UTC)
-
-
-def _without(value: Any, moments: set[str]) -> Any:
-    """Replace each of the timestamps `moments` in nested data with "now", so that the digest is stable."""
-    if isinstance(value, dict):
-        return {str(name): _without(one, moments) for name, one in value.items()}
-    if isinstance(value, list | tuple):
-        return [_without(one, moments) for one in value]
-    return "now" if isinstance(value, str) and value in moments else value
 
 
 class Unseen(Exception):  # noqa: N818 - an answer, not an error

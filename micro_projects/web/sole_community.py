@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from flask import current_app, has_app_context
 
-from micro_projects.web import hookspecs
+from micro_projects.kernel.hooks import Hook
 
 KEY = "sole_community"
 
@@ -24,9 +24,14 @@ _seen: set[SoleCommunity] = set()
 """Stays empty in a district, which spares `get` the context lookup: it runs for every translated message."""
 
 
+@Hook
+def find_sole_community() -> SoleCommunity | None:
+    """Return whether the installation serves one community without a district; None before setup."""
+
+
 def load() -> None:
     """Fill the cache if setup is done. Runs before requests, write transactions and `doctor`."""
-    if KEY not in current_app.extensions and (found := hookspecs.find_sole_community()) is not None:
+    if KEY not in current_app.extensions and (found := find_sole_community()) is not None:
         current_app.extensions[KEY] = found
         if found.code:
             _seen.add(found)

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from micro_projects.community.letters.models import Letter
-from micro_projects.compat.signatures import accept_code_keyword, accept_single_claim
+from micro_projects.demo.old_signatures import accept_code_keyword, accept_single_claim
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
 

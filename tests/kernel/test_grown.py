@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import pytest
 
-from micro_projects.compat.tuples import unpacks_until
+from micro_projects.kernel.tuples import unpacks_until
 
 
 @unpacks_until("rank")

@@ -15,8 +15,9 @@ from werkzeug import Request, Response
 from werkzeug.serving import WSGIRequestHandler, make_server
 
 from micro_projects.community.delivery import adapters, receipts, sending
-from micro_projects.community.delivery.template_rules import TEMPLATES, format_template
+from micro_projects.community.delivery.template_rules import format_template
 from micro_projects.extensions import db
+from micro_projects.kernel.sms_templates import TEMPLATES
 
 KEY, SECRET, SIGN, APP = "test-key", "test-secret", "福田民生", "1400000000"
 TEMPLATE_IDS = {str(1000 + n): name for n, name in enumerate(TEMPLATES)}

@@ -15,6 +15,7 @@ from micro_projects.community.delivery.forms import Choose
 from micro_projects.community.letters.rules import WEIGHTS
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.refusal import Refused
+from micro_projects.kernel.sms_templates import TEMPLATES
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.converters import parse_integer
@@ -134,7 +135,7 @@ def _render_log(refused: Refused | None) -> str:
                 template_rules.format_template(name, settings.sms_provider),
                 settings.sms_template_ids.get(name),
             )
-            for name in template_rules.TEMPLATES
+            for name in TEMPLATES
             if settings.sms_provider
         ],
         awaited=rules.ASKED,

@@ -44,12 +44,12 @@ from micro_projects.community.people.term_queries import RoleTerm as RoleTerm
 from micro_projects.community.people.term_queries import open_holding as open_holding
 from micro_projects.community.people.term_queries import terms_in as terms_in
 from micro_projects.community.places.models import Place
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import as_text, built_once, get_alias
 from micro_projects.db.transactions import read_alone
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import UNREAD, Actor, Holding, OnRoll
 from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import ZONE
 
 __all__ = ["has_two_step", "key_of", "person_with", "secret", "secrets", "vault"]

@@ -15,8 +15,8 @@ from micro_projects.community.people.models import (
     Person,
     RoleHolding,
 )
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.extensions import db
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import ZONE
 
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from micro_projects.compat.keywords import renamed
 from micro_projects.deliberation.conduct.models import WordsReview
 from micro_projects.deliberation.conduct.rules import OFFICES
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.disclosing import disclose
+from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import Sentence, build_message
 

@@ -14,7 +14,6 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.places.models import Place
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.apologies.models import Apology
@@ -30,6 +29,7 @@ from micro_projects.deliberation.council.sessions.rules import head_count, share
 from micro_projects.disclosure.log.models import Lot
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.author_queries import select_written
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE

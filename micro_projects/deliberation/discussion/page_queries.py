@@ -10,7 +10,6 @@ from sqlalchemy import Executable, Integer, Select, cast, exists, func, literal,
 
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct import queries as conduct
@@ -23,6 +22,7 @@ from micro_projects.deliberation.discussion.visits.models import SiteVisit, Visi
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.conditions import rows as condition_rows
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rows import Row

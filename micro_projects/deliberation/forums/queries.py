@@ -12,7 +12,6 @@ from sqlalchemy.orm import contains_eager
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import Place
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.expressions import inline_literal, starts_with
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.deliberation.forums.models import (
@@ -28,6 +27,7 @@ from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.disclosure.redactions.telling import redact_column
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.models import Proposal
 
 COMING = ("called", "drawing", "open")

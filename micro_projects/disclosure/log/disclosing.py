@@ -36,6 +36,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.tlog import merkle
 from micro_projects.web import preview
 from micro_projects.web.i18n.messages import Sentence
+from micro_projects.web.pending_disclosure import WouldPublish
 
 VERSION = 1
 
@@ -107,7 +108,7 @@ def disclose(
         and ref.kind in ("cycle", "round")
     ):
         sentence = name_batch(find_batch(code), sentence)  # it names the year, but concerns one batch
-    one = preview.WouldPublish(
+    one = WouldPublish(
         kind,
         sentence,
         facts or {},
@@ -177,7 +178,7 @@ def _write(row: LogEntry, salted: Salted) -> None:
     bulk.insert_rows(ContentPart, "log_id index name media salt body", parts)
 
 
-def _entry(one: preview.WouldPublish, content: bytes) -> bytes:
+def _entry(one: WouldPublish, content: bytes) -> bytes:
     """Return the entry's canonical JSON, which is hashed as the Merkle leaf."""
     return canonical.dump_entry(
         {

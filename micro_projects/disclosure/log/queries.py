@@ -11,7 +11,6 @@ from sqlalchemy.sql.elements import ColumnElement
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log import population
 from micro_projects.disclosure.log.models import (
@@ -29,6 +28,7 @@ from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Subject
+from micro_projects.kernel.tuples import unpacks_until
 
 
 def notice(code: str) -> Notice:

@@ -15,7 +15,6 @@ from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.boards import queries as down_queries
@@ -40,6 +39,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.subject import Described, Subject
 from micro_projects.kernel.tlog import merkle
+from micro_projects.kernel.tuples import unpacks_until
 
 Made = TypeVar("Made")
 

@@ -16,7 +16,7 @@ from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.notices import showing
 from micro_projects.disclosure.notices.showing import PackShown
 from micro_projects.web import preview
-from micro_projects.web.preview import WouldPublish
+from micro_projects.web.pending_disclosure import DRAWN, WouldPublish
 
 MOST_PICTURE = 2 * 1024 * 1024
 """The largest image shown inline, in bytes. Larger ones are only listed by name."""
@@ -71,7 +71,7 @@ def shown(would: Sequence[WouldPublish]) -> list[Shown]:
 def _shown(one: WouldPublish) -> Shown:
     """Format one prospective log entry for the preview page, omitting the facts of a random draw."""
     first, _dot, rest = one.kind.partition(".")
-    drawn = one.kind.startswith(preview.DRAWN)
+    drawn = one.kind.startswith(DRAWN)
     facts: dict[str, Any] = {} if drawn else dict(one.facts)
     period = facts.get("period") if first == "notice" and rest in KINDS else None
     ends = period.get("ends_at") if isinstance(period, dict) else None

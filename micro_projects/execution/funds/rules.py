@@ -10,7 +10,7 @@ import re
 from collections.abc import Mapping, Sequence
 from unicodedata import normalize
 
-from micro_projects.compat.keywords import renamed
+from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal
 

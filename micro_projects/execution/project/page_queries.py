@@ -14,8 +14,6 @@ from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
-from micro_projects.compat.keywords import renamed
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.acceptance.models import Acceptance
@@ -38,8 +36,10 @@ from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.execution.settlement.models import Settlement, Termination
 from micro_projects.extensions import db
+from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import get_place_name
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from micro_projects.compat.keywords import renamed
 from micro_projects.disclosure.log.disclosing import disclose_about
+from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.service_requests.models import Matter
 from micro_projects.neighbourhood.service_requests.rules import MACHINE, OFFICES

@@ -26,7 +26,6 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import JournalEntry, SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion, Place
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
@@ -37,6 +36,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, slug_to_ordinal
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.due_queries import asking_limit, d3_let_go, round_over
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED

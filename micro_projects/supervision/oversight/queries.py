@@ -14,7 +14,6 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person, RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force, list_ancestor_paths
 from micro_projects.community.places.models import Place
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Lot
@@ -23,6 +22,7 @@ from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.models import (
     Candidate,

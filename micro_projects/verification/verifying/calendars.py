@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
 from zoneinfo import ZoneInfo
@@ -18,7 +17,7 @@ from micro_projects.disclosure.periods.rules import (
     lost_days,
 )
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Entry
+from micro_projects.verification.verifying.case import Entry, Stated
 from micro_projects.verification.verifying.limits import MOST_DAYS
 
 _ZONE = re.compile(r"[A-Z][A-Za-z_]{1,20}/[A-Z][A-Za-z_]{1,20}", re.ASCII)
@@ -26,19 +25,6 @@ _ZONE = re.compile(r"[A-Z][A-Za-z_]{1,20}/[A-Z][A-Za-z_]{1,20}", re.ASCII)
 
 class NoZone(LookupError):  # noqa: N818 - reads as what it says
     """The calendar's time zone is unknown on this host."""
-
-
-@dataclass(frozen=True, slots=True)
-class Stated:
-    """A notice period as stated in a log entry. Values it omits are None."""
-
-    posted: datetime
-    calendar: str
-    days: int
-    ends: datetime
-    confirmed: datetime | None
-    unconfirmed: datetime | None
-    provisional: bool | None
 
 
 def calendar_of(facts: dict[str, Any]) -> Calendar:

@@ -5,15 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from micro_projects.verification.verifying.heads import Head
 from micro_projects.verification.verifying.known import Known
 from micro_projects.verification.verifying.reading.record import Record
 from micro_projects.verification.verifying.tree import Tree
-
-if TYPE_CHECKING:
-    from micro_projects.verification.verifying.calendars import Stated
 
 KEPT = (
     "calendar.",
@@ -67,6 +64,19 @@ class Entry:
     def is_before(self, at: datetime) -> bool:
         """Return whether the entry was certainly issued before `at`, given that its time is in whole seconds."""
         return self.issued_at < at.replace(microsecond=0)
+
+
+@dataclass(frozen=True, slots=True)
+class Stated:
+    """A notice period as stated in a log entry. Values it omits are None."""
+
+    posted: datetime
+    calendar: str
+    days: int
+    ends: datetime
+    confirmed: datetime | None
+    unconfirmed: datetime | None
+    provisional: bool | None
 
 
 @dataclass(slots=True)

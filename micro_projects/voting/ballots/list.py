@@ -12,10 +12,10 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.places import queries as places
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.pack import KINDS
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.ballots.forms import BallotForm
 from micro_projects.voting.ballots.queries import BallotLine, Told
 

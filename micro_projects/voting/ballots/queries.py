@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from sqlalchemy import Executable, and_, func, select
 
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal.models import ProposalVersion
 from micro_projects.proposals.proposal.withheld import redact_versions

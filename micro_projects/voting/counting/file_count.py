@@ -8,7 +8,7 @@ from functools import cached_property
 from types import MappingProxyType
 from typing import Any
 
-from micro_projects.compat.keywords import renamed
+from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.voting.counting.figures import exact, json_number
 from micro_projects.voting.counting.pabulib.problems import Note, note

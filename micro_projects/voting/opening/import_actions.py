@@ -14,10 +14,10 @@ from unicodedata import is_normalized
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places.models import Place
-from micro_projects.compat.keywords import renamed
 from micro_projects.extensions import db
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require

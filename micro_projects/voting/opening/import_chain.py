@@ -13,9 +13,9 @@ from itertools import islice
 from sqlalchemy import func, select
 
 from micro_projects.community.places.models import Place
-from micro_projects.compat.keywords import renamed
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.arguments import renamed
 from micro_projects.voting.counting.file_count import FileCount
 from micro_projects.voting.counting.why.explain import Report
 from micro_projects.voting.opening import actions as count_actions

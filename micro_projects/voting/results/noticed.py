@@ -7,13 +7,13 @@ from typing import NamedTuple
 from sqlalchemy import Nullable, Select, and_, select
 
 from micro_projects.community.files.rules import WITHHELD
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import ContentPart, Notice, NoticeSubject
 from micro_projects.disclosure.periods.queries import unaccounted
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.rounds.models import Round
 
 

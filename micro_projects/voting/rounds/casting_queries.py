@@ -15,11 +15,11 @@ from sqlalchemy import Executable, bindparam, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Account, RollEntry
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.subject import Subject
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.households import VOTES, channel_of, row_of
 from micro_projects.voting.rounds.models import Round, RoundVoter

@@ -9,9 +9,9 @@ from typing import Any, NamedTuple
 
 from flask_babel import gettext as _
 
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.subject import Subject
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import day, last_minute, moment
 from micro_projects.web.i18n.locale import adapt_chinese
 

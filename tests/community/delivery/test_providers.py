@@ -8,7 +8,8 @@ import pytest
 
 from config import WrongSetting, from_environment
 from micro_projects.community.delivery.adapters import Message, NotTaken, configured
-from micro_projects.community.delivery.template_rules import TEMPLATES, choose_template
+from micro_projects.community.delivery.template_rules import choose_template
+from micro_projects.kernel.sms_templates import TEMPLATES
 from micro_projects.web.formatting import ZONE
 from support.code import ROOT
 from support.providers import SECRET

@@ -26,7 +26,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.web import preview
 from micro_projects.web.i18n.messages import build_message
-from micro_projects.web.preview import BACK, SEEN, WouldPublish, digest_of
+from micro_projects.web.pending_disclosure import WouldPublish
+from micro_projects.web.preview import BACK, SEEN, digest_of
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]

@@ -21,10 +21,10 @@ from micro_projects.community.people.roll.models import RollImport
 from micro_projects.community.people.roll.rules import TAKEN_OVER, UNDER_WAY
 from micro_projects.community.people.roll.sealing import Ahead, Ready
 from micro_projects.community.places.models import Place
-from micro_projects.compat.keywords import renamed
 from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
+from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.refusal import require
 from micro_projects.web.transactions import begin_write
 

@@ -11,7 +11,6 @@ from sqlalchemy import NotNullable, Select, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import Person
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.motions.models import Motion
 from micro_projects.deliberation.council.recusals.models import Challenge, Recusal
@@ -19,6 +18,7 @@ from micro_projects.deliberation.council.recusals.rules import NO_CHALLENGE
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
+from micro_projects.kernel.tuples import unpacks_until
 
 
 class OpenChallenge(NamedTuple):

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import Protocol
 
-if TYPE_CHECKING:
-    from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
-    from micro_projects.disclosure.open_data.tables.life import ProjectHistory
-    from micro_projects.disclosure.open_data.tables.life_parts import Contract
+from micro_projects.disclosure.open_data.tables.disclosed import Disclosure
+from micro_projects.disclosure.open_data.tables.life_parts import Contract, Payment, Transaction
 
 REPLACED = "换下的承接单位"  # zh only
 """The term for a replaced contractor in `money.reclaim` summaries.
@@ -16,7 +14,22 @@ Except in the oldest, a contract number follows.
 """
 
 
-def owing(life: ProjectHistory, told: Disclosure, back: int) -> Contract | None:
+class ContractHistory(Protocol):
+    """The part of a `ProjectHistory` that determines its advances."""
+
+    contracts: list[Contract]
+    payments: list[Payment]
+    transactions: list[Transaction]
+    seen: list[Disclosure]
+    earlier: bool
+    firms_mixed: bool
+
+    @property
+    def contract(self) -> Contract | None:
+        """The latest contract."""
+
+
+def owing(life: ContractHistory, told: Disclosure, back: int) -> Contract | None:
     """Return the contract that a reclaimed advance of `back` fen belongs to, for an old log entry that does not
     state it.
 
@@ -30,7 +43,7 @@ def owing(life: ProjectHistory, told: Disclosure, back: int) -> Contract | None:
     return min(named or ended, key=lambda one: abs(_unearned(life, one) - back), default=life.contract)
 
 
-def owed_back(life: ProjectHistory) -> int:
+def owed_back(life: ContractHistory) -> int:
     """Return the unearned advances owed on ended contracts, in fen; 0 if the facts needed are redacted."""
     telling = ("project.milestone", "money.reclaim", "money.reverse")
     if not all(one.facts for one in life.seen if one.kind in telling):
@@ -43,7 +56,7 @@ def _was_replaced(contract: Contract) -> bool:
     return contract.ended is not None and contract.ended.kind == "money.replace"
 
 
-def _unearned(life: ProjectHistory, contract: Contract) -> int:
+def _unearned(life: ContractHistory, contract: Contract) -> int:
     """Return how much of a contract's advance the contractor holds beyond its verified work, in fen."""
     paid = sum(
         p.paid for p in life.payments if p.contract is contract and p.kind == "advance" and not p.reversed

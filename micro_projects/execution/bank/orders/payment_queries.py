@@ -9,7 +9,6 @@ from typing import Any, NamedTuple
 from sqlalchemy import Executable, and_, exists, func, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank.models import (
     BankLine,
@@ -29,6 +28,7 @@ from micro_projects.execution.funds.strikes.standing_queries import is_not_rever
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.web.formatting import ZONE
 
 

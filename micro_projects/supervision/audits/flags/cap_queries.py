@@ -8,11 +8,11 @@ from typing import NamedTuple
 from sqlalchemy import Executable, and_, false, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.cycles.pack import Pack
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.supervision.audits.flags import rules
 from micro_projects.supervision.audits.flags.scope import is_district, subjects, within

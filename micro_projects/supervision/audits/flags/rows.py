@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import date
 from typing import NamedTuple
 
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.kernel.money import Money
+from micro_projects.kernel.tuples import unpacks_until
 
 
 @unpacks_until("compared_from")

@@ -10,13 +10,13 @@ from sqlalchemy import Select, and_, func, or_, select
 from sqlalchemy.orm import undefer
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.compat.tuples import unpacks_until
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.models import Project, Wait
 from micro_projects.extensions import db
+from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings import review_queries

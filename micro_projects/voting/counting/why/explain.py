@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from types import MappingProxyType
 from typing import Any
 
-from micro_projects.compat.keywords import renamed
+from micro_projects.kernel.arguments import renamed
 from micro_projects.voting.counting.rules import Count
 from micro_projects.voting.counting.why.explained import Explanation
 from micro_projects.voting.counting.why.greedy import explain_greedy

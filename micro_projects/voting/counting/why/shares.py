@@ -7,7 +7,7 @@ from dataclasses import replace
 from fractions import Fraction
 from math import ceil, floor
 
-from micro_projects.compat.keywords import renamed
+from micro_projects.kernel.arguments import renamed
 from micro_projects.voting.counting.equal_shares.flows import flows
 from micro_projects.voting.counting.equal_shares.trace import Flow, Trace
 from micro_projects.voting.counting.purse import AllocationStep

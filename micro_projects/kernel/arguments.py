@@ -1,4 +1,4 @@
-"""Keep the old names of renamed keyword arguments working."""
+"""Decorators that keep existing calls working after a function's parameters have changed."""
 
 from __future__ import annotations
 
@@ -26,6 +26,21 @@ def renamed(**now_called: str) -> Callable[[F], F]:
             return target(*args, **{now_called.get(name, name): value for name, value in named.items()})
 
         call.renamed = now_called  # type: ignore[attr-defined]
+        return cast(F, call)
+
+    return decorate
+
+
+def accept_old_call(is_old: Callable[..., bool], adapter: Callable[..., Any]) -> Callable[[F], F]:
+    """Decorate a function so that calls whose arguments satisfy `is_old` become ``adapter(function, *arguments)``."""
+
+    def decorate(function: F) -> F:
+        @wraps(function)
+        def call(*args: Any, **kwargs: Any) -> Any:
+            if is_old(*args, **kwargs):
+                return adapter(function, *args, **kwargs)
+            return function(*args, **kwargs)
+
         return cast(F, call)
 
     return decorate

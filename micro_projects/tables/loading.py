@@ -1,0 +1,34 @@
+"""Detect a file's format and load it as sheets of cells."""
+
+from __future__ import annotations
+
+from micro_projects.kernel.refusal import Refused, require
+from micro_projects.tables import delimited, marked_up, spreadsheet
+from micro_projects.tables.workbook import (
+    EMPTY,
+    KINDS,
+    LARGEST,
+    OTHER_KIND,
+    TOO_BIG,
+    Workbook,
+    remove_code_fences,
+)
+
+
+def read_workbook(data: bytes, name: str = "") -> Workbook:
+    """Load XLSX, XLS, ODS, CSV, TSV or an HTML table, detected by content (`name` is unused).
+
+    Raises `Refused` if the file is empty, too big or of another type.
+    """
+    require(len(data) <= LARGEST, TOO_BIG, most=LARGEST // 1024 // 1024)
+    start = data[:512].lstrip(b"\xef\xbb\xbf\r\n\t ")
+    require(start, EMPTY)
+    for sign, kind in KINDS.items():
+        if start.startswith(sign):
+            raise Refused(OTHER_KIND, kind=kind)
+    if spreadsheet.is_one(data):
+        return Workbook(spreadsheet.sheets(data))
+    text = delimited.decoded(data)
+    if marked_up.is_one(text):
+        return Workbook(marked_up.sheets(text))
+    return Workbook(text=remove_code_fences(text))
