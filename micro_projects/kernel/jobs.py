@@ -42,6 +42,9 @@ class Job:
     `turns_on(now)` is for an expensive `due`. It cheaply returns a value that changes whenever something may have
     become due within the hour. After `due` finds nothing, it is skipped until that value changes or the next hour
     begins.
+
+    `affects` is for a job that works in many batches. It names every other job whose due items `run` can change,
+    so that the scheduler asks only those between batches. The default, None, means any job.
     """
 
     name: str
@@ -51,6 +54,7 @@ class Job:
     among: Any = None
     piece: Callable[[Due, datetime], bool] | None = None
     turns_on: Callable[[datetime], object] | None = None
+    affects: tuple[str, ...] | None = None
 
 
 def require_due(still: object) -> None:

@@ -63,6 +63,7 @@ LEAPT = (
     "the machine's clock leapt by %s seconds. Nothing is done, by people or by the clock, until it is right again, "
     "or somebody who compared it says that it is right now: micro-projects clock --right"
 )
+Pending = list[tuple[Due, Job]]
 Read = dict[Callable[[datetime], object], object]
 """Cache of `Job.turns_on` results within one round, for jobs that share the function."""
 
@@ -198,17 +199,25 @@ def _tick(going: _Going) -> int:
     """Run due items in rounds, oldest first, until none is left; return how many were done."""
     left: set[tuple[str, Due]] = set()  # items not done in this pass; a new due time makes a new item
     until: dict[str, datetime] = {}  # an item due "now" could return with a new key in every round
+
+    def list_pending(at: datetime, names: set[str] | None = None) -> Pending:
+        """Return the items that this pass should still try, of the named jobs or of all."""
+        return [
+            (due, job)
+            for due, job in _due(going, at, names)
+            if (job.name, due) not in left
+            and job.name != going.without
+            and due.due_at <= until.get(job.name, due.due_at)
+        ]
+
+    previous: Pending = []  # the last round's list, unless it is stale
     with going.app.app_context(), _set(_going, going), _set(meanwhile, None):
         for _ in range(MOST_ROUNDS):
-            at = now()
-            waiting = [(due, job) for due, job in _due(going, at) if (job.name, due) not in left]
-            waiting = [(due, job) for due, job in waiting if job.name != going.without]
-            waiting = [(due, job) for due, job in waiting if due.due_at <= until.get(job.name, due.due_at)]
-            if not waiting:
+            at, heartbeat = now(), going.seen
+            pending = _list_next_round(previous, partial(list_pending, at))
+            if not pending:
                 break
-            for due, job in waiting:
-                if due.due_at > waiting[0][0].due_at:
-                    break  # the last item may have made an earlier one due
+            for due, job in _select_oldest(pending):
                 before, done = going.done, _do(job, due)
                 paused = going.done > before
                 going.done += done
@@ -219,7 +228,28 @@ def _tick(going: _Going) -> int:
                 going.show_life()
                 if paused:
                     break  # a nested pass ran, so the list is stale
+            previous = pending if going.seen == heartbeat else []  # ask every job after each heartbeat
     return going.done
+
+
+def _list_next_round(previous: Pending, list_pending: Callable[[set[str] | None], Pending]) -> Pending:
+    """Return the pending items after the oldest ones in `previous` were tried.
+
+    Between a job's batches only the affected jobs (`Job.affects`) are asked. Every job is asked before another runs.
+    """
+    tried = [job for _, job in _select_oldest(previous)]
+    if not tried or any(job.affects is None for job in tried):
+        return list_pending(None)
+    affected = {name for job in tried for name in (job.name, *(job.affects or ()))}
+    pending = list_pending(affected) + [(due, job) for due, job in previous if job.name not in affected]
+    same_jobs = {job.name for _, job in _select_oldest(pending)} <= {job.name for job in tried}
+    return pending if same_jobs else list_pending(None)
+
+
+def _select_oldest(pending: Pending) -> Pending:
+    """Return the items with the earliest due time. A round runs only these: they may make an earlier item due."""
+    earliest = min((due.due_at for due, _ in pending), default=None)
+    return [(due, job) for due, job in pending if due.due_at == earliest]
 
 
 @contextmanager
@@ -232,12 +262,12 @@ def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
         variable.reset(token)
 
 
-def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
-    """Return all due (item, job) pairs, oldest first, recording the jobs that fail to list theirs."""
+def _due(going: _Going, at: datetime, names: set[str] | None = None) -> Pending:
+    """Return the due items of the named jobs or of all, recording the jobs that fail to list theirs."""
     db.session.rollback()
     every = []
     read: Read = {}
-    for job in awake():
+    for job in awake() if names is None else (job for job in jobs() if job.name in names):
         try:
             found = due_of(job, at, read)
             if found and not _must_wait(job):
@@ -247,7 +277,7 @@ def _due(going: _Going, at: datetime) -> list[tuple[Due, Job]]:
                 raise
             db.session.rollback()
             going.unasked[job.name] = error
-    return sorted(every, key=lambda pair: pair[0].due_at)
+    return every
 
 
 def _must_wait(job: Job) -> bool:

@@ -6,6 +6,8 @@ import itertools
 from datetime import datetime
 from functools import wraps
 
+from flask import current_app
+
 EVERY = 100
 """Check every this many scheduler passes."""
 
@@ -42,8 +44,11 @@ def watch() -> None:
     @wraps(due_of)
     def compared(job: Job, at: datetime, read: scheduler.Read | None = None) -> list[Due]:
         """Call `scheduler.due_of`, asserting that `turns_on` hides no due work."""
+        quiet = current_app.extensions.setdefault("nothing_due", {})
+        state = quiet.get(job.name)
         found = due_of(job, at, read)
-        if job.turns_on and not found and (missed := list(job.due(at))):
+        skipped = job.turns_on and not found and quiet.get(job.name) == state
+        if skipped and (missed := list(job.due(at))):
             db.session.rollback()  # another thread may have done it since this one began to read
             assert due_of(job, at) or not list(job.due(at)), f"due, but not by what it turns on: {missed}"
         return found

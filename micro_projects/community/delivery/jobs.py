@@ -48,6 +48,12 @@ def send_on(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("delivery.tell", open_announcements, tell, among=any_of(_OPEN)),
+    Job(
+        "delivery.tell",
+        open_announcements,
+        tell,
+        among=any_of(_OPEN),
+        affects=("letters.mailing", "delivery.send_on"),
+    ),
     Job("delivery.send_on", letters, send_on, among=_WAITING),
 )

@@ -90,7 +90,7 @@ def forget(due: Due, now: datetime) -> None:
 _RESIDENTS = any_of(data_queries.select_forgotten(NOW - data_rules.KEPT, TODAY - data_rules.KEPT))
 _STAFF = any_of(data_queries.select_forgotten_staff(TODAY - data_rules.KEPT))
 JOBS = (
-    Job("roll.clues", without_clues, keep_clues, ahead=read_ahead, among=_WITHOUT),
+    Job("roll.clues", without_clues, keep_clues, ahead=read_ahead, among=_WITHOUT, affects=()),
     Job("people.requests", old_requests, lapse_request, among=_UNDECIDED),
     Job(
         "people.forget",
