@@ -58,7 +58,7 @@ def main() -> None:
     """Over a played year; each address is opened by the first of the readers who may."""
     folder = rundir.make()
     try:
-        rundir.compile_once(folder)
+        rundir.enable_bytecode_cache()
         progress("playing a year")
         served, url = one_worker(folder)
         paths = [path for _, path in addresses(application(url, folder / "home", year.ended(folder))) if path]

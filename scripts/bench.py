@@ -93,7 +93,7 @@ def main(wanted: list[str]) -> None:
 
     began = perf_counter()
     with tempfile.TemporaryDirectory(prefix="micro-projects-played-") as shared:
-        rundir.compile_once(Path(shared))
+        rundir.enable_bytecode_cache()
         folders = [Path(shared, f"played-{number}") for number in range(len(LANES))]
         with ThreadPoolExecutor(len(LANES)) as pool:
             list(pool.map(partial(in_turn, how=", beside another benchmark"), lanes, folders))

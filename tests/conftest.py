@@ -117,7 +117,7 @@ def pytest_configure(config: pytest.Config) -> None:
     """Create the run's folder (workers reuse the controller's) and apply process-wide test settings."""
     given = getattr(config, "workerinput", {}).get("run_folder")
     config.stash[_RUN] = Path(given) if given else rundir.make()
-    rundir.compile_once(config.stash[_RUN])
+    rundir.enable_bytecode_cache()
     announced.forget_later_years()
     gc.disable()  # until collection ends
     os.umask(0o022)

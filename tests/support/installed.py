@@ -22,7 +22,6 @@ class Installed:
         self.program, self.folder = program, folder
         self.environment = {
             **{k: v for k, v in os.environ.items() if not k.startswith(("MICRO_PROJECTS_", "PYTHON"))},
-            "PYTHONPYCACHEPREFIX": sys.pycache_prefix or "",  # reuse the run's bytecode cache
             **environment,
         }
 

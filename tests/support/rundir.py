@@ -39,11 +39,10 @@ def room(folder: Path) -> int:
     return free
 
 
-def compile_once(folder: Path) -> None:
-    """If bytecode writing is disabled, enable it with a cache in the run's folder."""
-    if os.environ.pop("PYTHONDONTWRITEBYTECODE", None):
-        os.environ["PYTHONPYCACHEPREFIX"] = sys.pycache_prefix = str(folder / "bytecode")
-        sys.dont_write_bytecode = False
+def enable_bytecode_cache() -> None:
+    """Cache bytecode in this process and its children; containers often disable that, which slows every start."""
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+    sys.dont_write_bytecode = False
 
 
 def remove(folder: Path) -> None:
