@@ -122,6 +122,7 @@ COLUMNS: Mapping[str, tuple[str, ...]] = {
         *("entitled", "quorum", "base", "recused", "item", "purpose", "code"),
     ),
     "holders": ("name", "role", "place", "from_on", "until_on"),
+    "items": ("priced", "quantity", "measured_in", "unit_price", "amount"),
     "invoice": ("issuer", "number"),
     "hands": ("requested", "verified", "released"),
     "milestones": ("number", "title", "state", "due_on", "weight", "amount", "evidence"),

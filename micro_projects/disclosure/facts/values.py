@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -10,17 +11,19 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.disclosure.facts.own_parts import Withheld
+from micro_projects.disclosure.facts.part_words import part_name
 from micro_projects.disclosure.facts.places import CHANGES, ENDS, LABELS_AT, SHARES, TENTHS
 from micro_projects.disclosure.facts.words import LABELS, LONG, MONEY
 from micro_projects.kernel.disclosure import disclosure_codes
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.web.formatting import change, day, last_minute, moment
+from micro_projects.web.formatting import ZONE, change, day, last_minute, moment, month
 
 HASH = re.compile(r"(?:sha256:)?[0-9a-f]{40,}")
 CODE = re.compile(r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9.]+)+")
 INSTANT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)")
 DATE = re.compile(r"\d{4}-\d\d-\d\d")
+MONTH = re.compile(r"\d{4}-\d\d")
 
 
 SUBJECTS = {
@@ -103,14 +106,19 @@ def _written(key: str, value: str, at: Where) -> FormattedFact:
     if key == "subject" and ":" in value:
         kind, _colon, code = value.partition(":")
         return FormattedFact(f"{_(SUBJECTS.get(kind, kind))} {code}")
+    if key == "parts":
+        return FormattedFact(part_name(value))
     if key in LONG:
         return FormattedFact(value, "prose")
     if HASH.fullmatch(value):
         return FormattedFact(value, "hash")
     if CODE.fullmatch(value):
         return FormattedFact(value, "code")
-    if INSTANT.fullmatch(value):
-        return FormattedFact((last_minute if key in ENDS else moment)(datetime.fromisoformat(value)))
-    if DATE.fullmatch(value):
-        return FormattedFact(day(datetime.fromisoformat(value).date()))
+    with suppress(ValueError, OverflowError):  # user text that only looks like a date
+        if INSTANT.fullmatch(value):
+            return FormattedFact((last_minute if key in ENDS else moment)(datetime.fromisoformat(value)))
+        if DATE.fullmatch(value):
+            return FormattedFact(day(datetime.fromisoformat(value).date()))
+        if key == "month" and MONTH.fullmatch(value):
+            return FormattedFact(month(datetime.fromisoformat(f"{value}-01").replace(tzinfo=ZONE)))
     return FormattedFact(value)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.disclosure.facts import part_words, places, view, words
+from micro_projects.disclosure.facts import part_words, places, values, view, words
 from micro_projects.kernel.disclosure import disclosure_codes, disclosure_kinds
 from micro_projects.verification.verifying.readable.vocabulary import load_revisions, load_vocabulary
 
@@ -25,6 +25,7 @@ def _collect_entries() -> dict[str, str]:
     entries |= {f"keyed-by:{key}": codes for key, codes in words.MAPS.items()}
     entries |= {f"part:{name}": label for name, label in part_words.NAMES.items()}
     entries |= {f"part:{stem}": label % {"n": ""} for stem, label in part_words.NUMBERED.items()}
+    entries |= {f"subject:{kind}": label for kind, label in values.SUBJECTS.items()}
     for position, labels in places.LABELS_AT.items():
         entries |= {f"label:{position}:{key}": label for key, label in labels.items()}
     for key, (yes, no) in words.BOOLEANS.items():
@@ -35,6 +36,9 @@ def _collect_entries() -> dict[str, str]:
         "percent": places.SHARES,
         "tenths": places.TENTHS,
         "deadline": places.ENDS,
+        "month": {"month"},
+        "subject": {"subject"},
+        "part": {"parts"},
     }
     entries |= {f"format:{key}": name for name, keys in formats.items() for key in keys}
     entries |= {f"format:{position}:{key}": "change" for position, key in places.CHANGES}

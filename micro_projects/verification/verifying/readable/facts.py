@@ -14,6 +14,7 @@ from micro_projects.disclosure.facts.own_parts import Withheld
 CHINA = timezone(timedelta(hours=8))
 _INSTANT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)", re.ASCII)
 _DATE = re.compile(r"\d{4}-\d\d-\d\d", re.ASCII)
+_MONTH = re.compile(r"(\d{4})-(\d\d)", re.ASCII)
 
 
 def format_money(fen: int) -> str:
@@ -32,6 +33,13 @@ def format_instant(instant: datetime, *, is_deadline: bool = False) -> str:
     if is_deadline and (local.hour, local.minute) == (0, 0):
         return f"{format_date(local - timedelta(days=1))} 24:00"
     return f"{format_date(local)} {local:%H:%M}"
+
+
+def format_part_name(name: str, vocabulary: Mapping[str, str]) -> str:
+    """Return the display name of a log entry's content part, such as `photo-2`, or `name` itself if it has none."""
+    stem, _, number = name.partition("-")
+    label = vocabulary.get(f"part:{stem}")
+    return f"{label}{number}" if label else name
 
 
 def render_table(headings: Sequence[str], rows: Sequence[Sequence[str]], caption: str = "") -> str:
@@ -140,6 +148,15 @@ class FactRenderer:
             return "（已依法遮盖）"
         if name := self._find_code_name(key, text) or self._find_code_name(self.parent, text):
             return name
+        # Each of these formats applies only from the vocabulary revision that lists it.
+        match self._look_up("format", key):
+            case "month" if month := _MONTH.fullmatch(text):
+                return f"{month[1]}年{int(month[2])}月"
+            case "subject" if ":" in text:
+                kind, _, code = text.partition(":")
+                return f"{self.vocabulary.get(f'subject:{kind}', kind)} {code}"
+            case "part":
+                return format_part_name(text, self.vocabulary)
         try:
             if _INSTANT.fullmatch(text):
                 is_deadline = self._look_up("format", key) == "deadline"

@@ -18,6 +18,7 @@ from micro_projects.verification.verifying.readable.facts import (
     FactRenderer,
     format_instant,
     format_money,
+    format_part_name,
     render_table,
 )
 from micro_projects.verification.verifying.readable.vocabulary import load_vocabulary
@@ -154,13 +155,6 @@ def _name_kind(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
     return escape(vocabulary.get(f"kind:{one.kind}", one.kind))
 
 
-def _name_part(name: str, vocabulary: Mapping[str, str]) -> str:
-    """Return the display name of a log entry's content part, such as `photo-2`, or `name` itself if it has none."""
-    stem, _, number = name.partition("-")
-    label = vocabulary.get(f"part:{stem}")
-    return f"{label}{number}" if label else name
-
-
 def _render_step(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
     """Return the HTML timeline item for an entry, with its summary, files and facts."""
     code = escape(one.subject.partition(":")[2])
@@ -169,11 +163,11 @@ def _render_step(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
     for name, media in one.files.items():
         path = escape(f"logs/{one.log}/parts/{one.index}/{name}")
         if media.startswith("image/"):
-            html += f'<img src="{path}" alt="{escape(_name_part(name, vocabulary))}">'
+            html += f'<img src="{path}" alt="{escape(format_part_name(name, vocabulary))}">'
         else:
             html += f'<p class="soft"><a href="{path}">{escape(name)}</a></p>'
     if one.redacted:
-        names = "、".join(_name_part(name, vocabulary) for name in one.redacted)
+        names = "、".join(format_part_name(name, vocabulary) for name in one.redacted)
         html += f'<p class="soft">已遮盖：{escape(names)}</p>'
     facts = {key: value for key, value in one.facts.items() if key not in _SHOWN_ELSEWHERE}
     if details := FactRenderer(vocabulary, one.kind).render_record(facts):
