@@ -1,4 +1,4 @@
-"""Data folders made by earlier releases (`first_release.py`, `second_release.py`) are migrated without loss."""
+"""Data folders made by earlier releases (the `*_release.py` scripts) are migrated without loss."""
 
 from __future__ import annotations
 
@@ -7,22 +7,28 @@ from collections import Counter
 from collections.abc import Iterator
 from contextlib import closing
 from datetime import datetime
+from io import BytesIO
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
+from zipfile import ZipFile
 
 import pytest
 from click.testing import CliRunner
 from flask import Flask
+from pypdf import PdfReader
 from sqlalchemy import select
+from verification.verifying.conftest import asked
 from werkzeug.exceptions import HTTPException
 
 from micro_projects.cli.main import attach
 from micro_projects.demo import snapshot
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
+from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.ops import doctor
+from micro_projects.verification.evidence import bundle
 from support.client import Client
 from support.founded import PASSWORD
 
@@ -77,7 +83,12 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("release", "gated"),
-    [("first_release", {True, False}), ("second_release", {True}), ("third_release", {True})],
+    [
+        ("first_release", {True, False}),
+        ("second_release", {True}),
+        ("third_release", {True}),
+        ("fourth_release", {True, False}),
+    ],
 )
 def test_it_is_whole_after_init_and_its_pages_open(
     before: dict[str, Counter[Any]], migrated: None, home: Path, app: Flask, client: Client, gated: set[bool]
@@ -107,6 +118,34 @@ def test_what_the_first_release_opened_opens_with_every_key(migrated: None, app:
         assert set(had) - set(keys(answer.json)) == set(), path
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("release", ["fourth_release"])
+def test_unit_prices_signed_by_an_earlier_release_are_shown_in_yuan(
+    migrated: None, app: Flask, client: Client, tmp_path: Path
+) -> None:
+    with app.app_context():
+        index = db.session.scalar(select(Notice.log_index).where(Notice.code == "FT-LH-2025-D2"))
+        (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make("FT-LH-2025-003")))
+        dossier = app.url_map.bind("").build("reports.export_dossier", {"code": "FT-LH-2025-003"})
+    texts = {path: client.get(path).text for path in ("/notices/FT-LH-2025-D2", f"/disclosures/QH/{index}")}
+    for path in (f"/disclosures/QH/{index}.pdf", dossier):
+        texts[path] = "".join(page.extract_text() for page in PdfReader(BytesIO(client.get(path).data)).pages)
+    with ZipFile(tmp_path / "bundle.zip") as archive:
+        texts["bundle"] = archive.read("index.html").decode()
+
+    assert [name for name, text in texts.items() if "¥1,015.00" not in text] == []
+    assert asked(tmp_path / "bundle.zip")[0] == 0
+
+
+def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
+    path = Path(__file__).with_name("fourth_release_bundle.zip")
+    with ZipFile(path) as archive:
+        assert "<td>101500</td>" in archive.read("index.html").decode()
+    status, report = asked(path)
+    assert (status, report["findings"]) == (0, [])
+    assert "index.html" not in {line["where"] for line in report["cannot"]}
+
+
 def keys(value: Any, above: str = "") -> Iterator[str]:
     """The way to each key, such as ``.rows[].code``."""
     if isinstance(value, dict):
@@ -121,7 +160,9 @@ def keys(value: Any, above: str = "") -> Iterator[str]:
 def walk(app: Flask, client: Client) -> Iterator[tuple[str, str]]:
     """Follow links from the home page: some pages of each kind, each of which must open."""
     seen: Counter[str] = Counter()
-    waiting, known = ["/", "/projects/FT-LH-2026-001", "/c/FT-LH/2026", "/log/QH"], set()
+    with app.app_context():
+        project = db.session.scalars(select(Project).order_by(Project.id).limit(1)).one().code
+    waiting, known = ["/", f"/projects/{project}", "/c/FT-LH/2026", "/log/QH"], set()
     routes = app.url_map.bind("127.0.0.1")
     while waiting:
         path = waiting.pop(0)
