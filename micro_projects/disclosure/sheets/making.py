@@ -72,7 +72,7 @@ def _made(code: str) -> bool:
         )  # read first, so that a concurrent extension triggers another edition
         posted = page_queries.posted(code)
         head = sheet_queries.newest_head(posted.notice.log_id, posted.notice.log_index)
-        forms = {form: _printed(posted, head, form) for form in FORMS}
+        forms = {form: typeset_notice(posted, head, form) for form in FORMS}
         db.session.rollback()
         with begin_write() as at:
             sheet_actions.keep(CLOCK_ACTOR, posted.notice, forms, head, at, edition)
@@ -83,7 +83,7 @@ def _made(code: str) -> bool:
     return True
 
 
-def _printed(posted: page_queries.Posted, head: Signed, form: str) -> bytes:
+def typeset_notice(posted: page_queries.Posted, head: Signed, form: str) -> bytes:
     """Typeset a notice's PDF in the format `form`, fitted to one page unless it is large print."""
     base_url: str = current_app.extensions["settings"].base_url
     data = sheet_data.notice(posted, head, form, base_url)

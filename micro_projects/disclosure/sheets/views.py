@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from typing import Any
+from urllib.parse import urlsplit
 
 from flask import Response, current_app, redirect, url_for
 
@@ -12,6 +13,7 @@ from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.sheets import data as sheet_data
 from micro_projects.disclosure.sheets import queries as sheet_queries
 from micro_projects.disclosure.sheets import rules as sheet_rules
+from micro_projects.disclosure.sheets.making import typeset_notice
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
 from micro_projects.web.concurrency_limit import acquire_slot
@@ -57,6 +59,14 @@ def _sheet(code: str, form: str, name: str) -> Response:
     assert row is not None
     require(row.pdf is not None, sheet_rules.WITHHELD)
     assert row.pdf is not None
+    settings = current_app.extensions["settings"]
+    if settings.demo:
+        # The demo's sheets were printed where its snapshot was made; their links must lead to this server.
+        posted = page_queries.posted(code)
+        if posted.log.origin.partition("/")[0] != urlsplit(settings.base_url).netloc:
+            head = sheet_queries.first_head(posted.log.id, posted.entry.index)
+            with acquire_slot(), force_chinese():
+                return pdf(typeset_notice(posted, head, form), name)
     return pdf(row.pdf, name, row.sha256)
 
 
