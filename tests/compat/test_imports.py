@@ -1,30 +1,29 @@
-"""Every module path, name and argument of releases 0.1.0 (3c01de6) and 0.2.0 (1d5b4ee) still works.
-
-The lists in `release_*/` were made from those commits. Only the removed tuning helpers are left out of them.
-"""
+"""The modules, names, members and parameters of every release still work, as recorded in `release_*/api.txt`."""
 
 import inspect
 import re
 import subprocess
 import sys
-from functools import reduce
+from collections import defaultdict
 from importlib import import_module
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
 
-from micro_projects.compat.imports import MOVED_MODULES, MOVED_NAMES
+from micro_projects.compat.imports import LISTED_NAMES, MOVED_MODULES, resolve_name
 from micro_projects.compat.signatures import OLD_SIGNATURES
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from support.code import ROOT
+from support.public_api import find_losses
 
 pytestmark = pytest.mark.filterwarnings("ignore:micro_projects.* is now:DeprecationWarning")
-ADAPTED_IN_PLACE = {("demo.executing", "pay"), ("demo.proposing", "see_through")}
+FOLDER = Path(__file__).parent
 
 
 def read_list(name, release="0_1_0"):
     """Read lines of the form ``module: text``."""
-    lines = (Path(__file__).parent / f"release_{release}" / f"{name}.txt").read_text("utf-8").splitlines()
+    lines = (FOLDER / f"release_{release}" / f"{name}.txt").read_text("utf-8").splitlines()
     return {module: text for module, _, text in (line.partition(":") for line in lines)}
 
 
@@ -32,27 +31,45 @@ def load(module):
     return import_module(f"micro_projects.{module}")
 
 
-def parse_signatures(text):
-    """Parse ``name(first,second=,*named=)``: ``=`` marks a default, ``*`` a keyword-only argument."""
-    return dict(re.findall(r"(\S+)\((\S+)\)", text))
-
-
 def run_python(*arguments):
     return subprocess.run([sys.executable, *arguments], cwd=ROOT, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.parametrize("release", ["0_1_0", "0_2_0"])
-def test_every_released_name_resolves(release):
-    """If this fails, add a line to `micro_projects/compat/moved_names.txt` or `moved_modules.txt`."""
-    missing = []
-    for path, names in read_list("names", release).items():
-        module = load(path)
-        missing += [f"{path}:{name}" for name in names.split() if not hasattr(module, name)]
-    assert missing == []
+def test_every_released_module_name_member_and_parameter_still_works():
+    """If this fails, see "Rename something that was released" in docs/development/releasing.md."""
+    released = defaultdict(set)
+    for folder in FOLDER.glob("release_*"):
+        for module, entries in read_list("api", folder.name.removeprefix("release_")).items():
+            released[module].update(entries.split())
+    exceptions = set((FOLDER / "exceptions.txt").read_text("utf-8").splitlines())
+    losses = [
+        f"{module}: {entry} {fault}"
+        for module, entries in sorted(released.items())
+        for entry, fault in find_losses(module, sorted(entries))
+        if f"{module}: {entry}" not in exceptions
+    ]
+    if losses:
+        pytest.fail("\n".join([f"{len(losses)} lost:", *losses]), pytrace=False)
+
+
+def test_every_release_on_the_compatibility_page_is_recorded():
+    page = (ROOT / "docs/reference/compatibility.md").read_text("utf-8")
+    releases = re.findall(r"^\| (\d+)\.(\d+)\.(\d+) \| `", page, re.M)
+    assert {path.parent.name for path in FOLDER.glob("*/api.txt")} == {
+        "_".join(("release", *parts)) for parts in releases
+    }
+
+
+def test_every_old_module_path_leads_to_a_file():
+    assert [old for old in MOVED_MODULES if find_spec(old) is None] == []
 
 
 def test_no_old_module_path_has_been_reused():
-    files = {name: ROOT.joinpath(*name.split(".")) for name in MOVED_MODULES}
+    files = {
+        name: ROOT.joinpath(*name.split("."))
+        for name, new in MOVED_MODULES.items()
+        if not new.startswith(f"{name}.")
+    }
     reused = [
         n for n, path in files.items() if path.with_suffix(".py").exists() or (path / "__init__.py").exists()
     ]
@@ -60,12 +77,15 @@ def test_no_old_module_path_has_been_reused():
 
 
 def test_every_old_name_leads_to_its_replacement():
-    wrong = [
-        f"{module}:{old}"
-        for module, aliases in MOVED_NAMES.items()
-        for old, (new_module, new) in aliases.items()
-        if getattr(import_module(module), old) is not getattr(import_module(new_module), new)
-    ]
+    wrong = []
+    for module, names in LISTED_NAMES.items():
+        for old in names.keys() - OLD_SIGNATURES.get(module, {}).keys():
+            new_module, new = resolve_name(module, old)
+            try:
+                if getattr(import_module(module), old) is not getattr(import_module(new_module), new):
+                    wrong.append(f"{module}:{old} is not {new_module}:{new}")
+            except (ImportError, AttributeError) as error:
+                wrong.append(f"{module}:{old}: {error}")
     assert wrong == []
 
 
@@ -129,40 +149,12 @@ def test_an_argument_is_accepted_under_its_released_name():
     assert split(Money(30), held=[Money(100), Money(200)]) == [Money(10), Money(20)]
 
 
-def test_every_function_accepts_its_released_arguments():
-    wrong = []
-    for module, text in read_list("arguments").items():
-        for name, arguments in parse_signatures(text).items():
-            if (
-                name in OLD_SIGNATURES.get(f"micro_projects.{module}", ())
-                or (module, name) in ADAPTED_IN_PLACE
-            ):
-                continue
-            one = reduce(getattr, name.split("."), load(module))
-            renamed = getattr(one.__init__ if isinstance(one, type) else one, "renamed", {})
-            every = {renamed.get(a.strip("*="), a.strip("*=")): a for a in arguments.split(",")}
-            placed = [a for a, how in every.items() if how[0] != "*"]
-            signature = inspect.signature(one)
-            first = [a.name for a in signature.parameters.values() if a.kind is a.POSITIONAL_ONLY]
-            try:
-                signature.bind(
-                    *first, **{a: a for a, how in every.items() if how[-1] != "=" and a not in first}
-                )
-                bound = signature.bind(*placed, **{a: a for a in every if a not in placed}).arguments
-                assert all(bound.get(a) == a for a in placed), "the order has changed"
-            except (TypeError, AssertionError) as error:
-                wrong.append(f"{module}:{name}: {error}")
-    assert wrong == []
-
-
 def test_every_named_tuple_unpacks_as_released():
     """Fields added later go after the one named by `@unpacks_until`."""
-    arguments = read_list("arguments")
-    for module, names in read_list("tuples").items():
-        released = parse_signatures(arguments[module])
-        for name in names.split():
-            kind = getattr(load(module), name)
-            fields = tuple(released[name].replace("=", "").split(","))
+    for module, entries in read_list("api").items():
+        for name, released in re.findall(r"(\w+)\[(\S+)\]", entries):
+            kind = getattr(import_module(module), name)
+            fields = tuple(released.split(","))
             every = list(inspect.signature(kind).parameters)
             for one in (kind(*fields), kind(*every), kind._make(every)):
                 assert one == fields == kind._fields, (module, name)

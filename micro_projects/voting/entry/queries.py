@@ -91,12 +91,14 @@ class Sheets(NamedTuple):
         return paper_rules.ENTERED_BY_TWO if digits in self.twice else None
 
 
-def sheets(round_id: int, person_id: int) -> Sheets:
+def sheets(round_id: int, person_id: int, but: PaperPass | None = None) -> Sheets:
     """Return the round's paper ballot serial numbers as four sets: all issued, cancelled, entered by this worker,
-    and entered twice. One query.
+    and entered twice. Entries of the pass `but` are left out. One query.
     """
     counted = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.run_id.is_(None))
     read = select(PaperEntry.serial).where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
+    if but is not None:
+        read = read.where(PaperEntry.pass_id != but.id)
     lists = (
         counted.subquery(),
         counted.where(PaperSerial.cancelled).subquery(),
