@@ -13,15 +13,17 @@ from copy import copy
 from datetime import datetime, timedelta, tzinfo
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import IO, Any
+from typing import IO, TYPE_CHECKING, Any
 
 import click
-from flask import Flask
 
 from micro_projects import __version__
 from micro_projects.kernel import terminal
 from micro_projects.kernel.import_flags import add_import_flags
 from micro_projects.settings import WrongSetting, from_environment
+
+if TYPE_CHECKING:
+    from flask import Flask
 
 
 class Stopped(click.ClickException):
@@ -87,7 +89,25 @@ def application() -> Iterator[Flask]:
             raise
 
 
-@click.group(context_settings={"help_option_names": ["-h", "--help"]})
+class _LazyGroup(click.Group):
+    """Imports the feature packages' commands only when one of them is run or listed."""
+
+    def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
+        """Return the named command, loading the lighter ones first until it is found."""
+        for load in (_attach_counting_commands, attach):
+            if cmd_name not in self.commands:
+                with _loading():
+                    load()
+        return super().get_command(ctx, cmd_name)
+
+    def list_commands(self, ctx: click.Context) -> list[str]:
+        """Load every command and return their names."""
+        with _loading():
+            attach()
+        return super().list_commands(ctx)
+
+
+@click.group(cls=_LazyGroup, context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(__version__, prog_name="micro-projects", message="%(prog)s %(version)s")
 def cli() -> None:
     """民生微实事 · participatory budgeting for neighbourhoods."""
@@ -498,7 +518,7 @@ def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[...
 _AS_ASKED: dict[str, Any] = {"ignore_unknown_options": True, "help_option_names": []}
 
 
-@click.command(context_settings=_AS_ASKED)
+@cli.command(context_settings=_AS_ASKED)
 @click.argument("asked", nargs=-1, type=click.UNPROCESSED)
 def witness(asked: tuple[str, ...]) -> None:
     """Act as a witness (见证): check that the log only grows, and cosign its checkpoint with a timestamp."""
@@ -507,7 +527,7 @@ def witness(asked: tuple[str, ...]) -> None:
     run.main(list(asked), prog_name="micro-projects witness")
 
 
-@click.command(context_settings=_AS_ASKED)
+@cli.command(context_settings=_AS_ASKED)
 @click.argument("asked", nargs=-1, type=click.UNPROCESSED)
 def verify(asked: tuple[str, ...]) -> None:
     """Verify an evidence bundle or a published log (核对); needs no database or server."""
@@ -516,19 +536,23 @@ def verify(asked: tuple[str, ...]) -> None:
     sys.exit(run(asked))
 
 
-def attach() -> click.Group:
-    """Add the standalone commands and each package's ``commands.COMMANDS`` to the `cli` group, and return it."""
-    from micro_projects import registry
+def _attach_counting_commands() -> None:
+    """Add the commands that count a file's ballots, which need no application."""
     from micro_projects.voting.counting.comparing_command import simulate_command
     from micro_projects.voting.counting.tally import tally_command
 
-    if "tally" not in cli.commands:
-        cli.add_command(tally_command, "tally")
-        cli.add_command(simulate_command, "simulate")
-        cli.add_command(verify)
-        cli.add_command(witness)
-        for module in registry.modules("commands"):
-            for command in module.COMMANDS:
+    cli.add_command(tally_command, "tally")
+    cli.add_command(simulate_command, "simulate")
+
+
+def attach() -> click.Group:
+    """Add the counting commands and each package's ``commands.COMMANDS`` to the `cli` group, and return it."""
+    from micro_projects import registry
+
+    _attach_counting_commands()
+    for module in registry.modules("commands"):
+        for command in module.COMMANDS:
+            if command.name not in cli.commands:
                 # `log` commands may change keys; the signer's next pass decides which of them sign
                 cli.add_command(_wrapped(command, signs=command.name != "log"))
     return cli
@@ -558,6 +582,4 @@ def main() -> None:
     """Run the ``micro-projects`` console script."""
     set_library_defaults()
     terminal.write_anything()
-    with _loading():
-        command = attach()
-    command()
+    cli()
