@@ -2,6 +2,7 @@
 # make tour              play one full cycle with a fast clock
 # make test              run the fast tests; needs only Python (TESTS=tests/voting for one folder)
 # make test-integration  run long scenarios, browser, fault, migration and PostgreSQL tests
+#                        (SHARD=1/2 for half of the plain scenarios; WORKERS=… for any test target)
 # make test-all          run both tiers, and repeat the business scenarios on PostgreSQL
 # make check             lint, type-check, and check imports, templates and translations
 # make docs              build the manual as a searchable site in site/
@@ -15,7 +16,8 @@ BIN = .venv/bin
 TESTS ?= tests
 PAGES = tests/browser/test_pages.py tests/browser/test_main_paths.py
 # Two workers: with more, the browser tests starve each other on small machines.
-PYTEST = $(BIN)/python -m pytest -n 2 --dist loadgroup --no-loadscope-reorder
+WORKERS ?= 2
+PYTEST = $(BIN)/python -m pytest -n $(WORKERS) --dist loadgroup --no-loadscope-reorder
 CODE = micro_projects config.py $(wildcard wsgi.py)
 
 .PHONY: setup setup-test run test test-integration test-all test-pages check docs tour bench lock audit clean
@@ -35,7 +37,7 @@ test: setup-test
 
 # These two need a browser, PostgreSQL and more: see scripts/system_packages.sh.
 test-integration: setup-test
-	@$(PYTEST) --tier integration --durations=20 $(TESTS)
+	@$(PYTEST) --tier integration $(if $(SHARD),--shard $(SHARD)) --durations=20 $(TESTS)
 
 test-all: setup-test
 	@$(PYTEST) --tier all --durations=20 $(TESTS)

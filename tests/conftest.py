@@ -3,6 +3,8 @@
 def test_something(client, clock): …            runs on SQLite
 @pytest.mark.postgres                           runs on PostgreSQL instead
 @pytest.mark.each_database                      runs on both
+
+The application is imported only inside hooks and fixtures, so that a run of pure tests never loads it.
 """
 
 from __future__ import annotations
@@ -11,10 +13,12 @@ import gc
 import os
 import shutil
 import socket
+import sys
 from collections.abc import Iterator
 from contextlib import nullcontext
 from datetime import datetime
 from functools import partial
+from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -27,28 +31,8 @@ from hypothesis import HealthCheck
 from hypothesis import settings as hypothesis_settings
 
 from micro_projects.kernel.clock import ManualClock
-from support import (
-    announced,
-    application,
-    asleep,
-    belonging,
-    boards,
-    disclosed,
-    network,
-    order,
-    postgres,
-    pressed,
-    quick,
-    rundir,
-    swallowed,
-    tiers,
-)
-from support import founded as founded_support
-from support import year as year_support
+from support import announced, network, order, quick, rundir, swallowed, tiers
 from support.browser import browser, listening, live_server, page
-from support.client import Client
-from support.databases import KINDS, Databases
-from support.kept import Stand
 from support.programs import report_missing
 
 if TYPE_CHECKING:
@@ -56,6 +40,8 @@ if TYPE_CHECKING:
 
     from config import Settings
     from micro_projects.demo.founding import Founded
+    from support.client import Client
+    from support.databases import Databases
 
 __all__ = ["browser", "listening", "live_server", "page"]
 
@@ -75,14 +61,21 @@ hypothesis_settings.load_profile("ours")
 # The test run: hooks and the folder shared by its workers
 
 _RUN = pytest.StashKey[Path]()
+_USES_APPLICATION = pytest.StashKey[bool]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the ``--tier`` option."""
+    """Add the ``--tier`` and ``--shard`` options."""
     parser.addoption(
         "--tier",
         choices=(*tiers.TIERS, "all"),
         help="which tests to run (default: fast, or every test below the paths given)",
+    )
+    parser.addoption(
+        "--shard",
+        type=tiers.parse_shard,
+        metavar="N/COUNT",
+        help="run only this share of the integration tier's plain scenarios, such as 1/2; other tests all run",
     )
 
 
@@ -92,23 +85,21 @@ def _selected_tier(config: pytest.Config) -> str:
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """In the fast tier, skip importing folders that contain only integration tests."""
-    skipped = (
-        _selected_tier(config) == "fast" and tiers.find_folder(collection_path) in tiers.INTEGRATION_FOLDERS
-    )
-    return skipped or None
+    """In the fast tier, skip importing folders and files that contain only integration tests."""
+    return (_selected_tier(config) == "fast" and tiers.has_no_fast_tests(collection_path)) or None
 
 
 def _deselect_other_tiers(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Remove the tests outside the selected tier from `items`."""
-    selected = _selected_tier(config)
+    """Remove the tests outside the selected tier and shard from `items`."""
+    selected, shard = _selected_tier(config), config.getoption("shard")
     kept, dropped = [], []
     for item in items:
         markers = {mark.name for mark in item.iter_markers()}
         if "browser" in getattr(item, "fixturenames", ()):
             markers.add("browser")
         tier = tiers.choose_tier(tiers.find_folder(item.path), markers)
-        (kept if selected in (tier, "all") else dropped).append(item)
+        in_shard = shard is None or shard.includes(item.path, markers)
+        (kept if selected in (tier, "all") and in_shard else dropped).append(item)
     config.hook.pytest_deselected(items=dropped)
     items[:] = kept
 
@@ -129,14 +120,17 @@ def pytest_configure_node(node: Any) -> None:
     node.workerinput["run_folder"] = str(node.config.stash[_RUN])
 
 
-def pytest_sessionstart(session: pytest.Session) -> None:
+def _instrument_application(run_folder: Path) -> None:
     """Install the run-wide checks on log entries, scheduled jobs and audit entries, and the speed-ups."""
-    disclosed.watch(session.config.stash[_RUN])
+    from support import asleep, belonging, disclosed, password_hashing, pressed
+
+    import_module("support.kept")  # its listeners must see every commit, from the first fixture on
+    disclosed.watch(run_folder)
     asleep.watch()
     belonging.watch()
-    pressed.watch(session.config.stash[_RUN])
-    quick.passwords()
-    quick.templates(session.config.stash[_RUN] / "templates")
+    pressed.watch(run_folder)
+    password_hashing.use_lowest_cost()
+    quick.templates(run_folder / "templates")
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
@@ -149,7 +143,13 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def pytest_collection_finish(session: pytest.Session) -> None:
-    """Re-enable garbage collection, at a low frequency."""
+    """Instrument the application if any test imports it or needs data, then re-enable garbage collection."""
+    stash = session.config.stash
+    stash[_USES_APPLICATION] = "micro_projects.extensions" in sys.modules or any(
+        "run_folder" in getattr(item, "fixturenames", ()) for item in session.items
+    )
+    if stash[_USES_APPLICATION]:
+        _instrument_application(stash[_RUN])
     quick.little_garbage()
 
 
@@ -157,17 +157,20 @@ def pytest_collection_finish(session: pytest.Session) -> None:
 def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
     """Fail a complete run in which some disclosure kind, audited action or form was never exercised.
 
-    CI runs two tiers separately. The fast tier writes what it did not reach to the file named by
+    `.ci/run all` runs two tiers separately. The fast tier writes what it did not reach to the file named by
     `UNEXERCISED_FILE`, and the integration tier must reach all of that.
     """
     config = session.config
     unfiltered = config.args == config.getini("testpaths") and not (
-        config.option.keyword or config.option.markexpr or config.option.collectonly
+        config.option.keyword or config.option.markexpr or config.option.collectonly or config.option.shard
     )
     tier, handover = _selected_tier(config), os.environ.get("UNEXERCISED_FILE")
     checked = tier == "all" or (handover and tier != "postgres")
-    if not unfiltered or not checked or exitstatus or hasattr(config, "workerinput"):
+    finished = exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED) and not session.shouldfail
+    if not (unfiltered and checked and finished) or hasattr(config, "workerinput"):
         return
+    from support import disclosed, pressed
+
     missing = {f"the disclosure {kind}" for kind in disclosed.never_made(config.stash[_RUN])}
     missing |= pressed.never_done(config.stash[_RUN])
     if tier == "fast":
@@ -177,7 +180,8 @@ def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
         missing &= set(Path(handover).read_text(encoding="utf-8").splitlines())
     if missing:
         session.exitstatus = pytest.ExitCode.TESTS_FAILED
-        config.get_terminal_writer().line(f"\nno test exercises {', '.join(sorted(missing))}", red=True)
+        heading = "No test exercises these" + (" (perhaps because of the failures):" if exitstatus else ":")
+        config.get_terminal_writer().line("\n  ".join([f"\n{heading}", *sorted(missing)]), red=True)
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
@@ -189,6 +193,8 @@ def pytest_unconfigure(config: pytest.Config) -> None:
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     """Parametrize tests marked `each_database` over SQLite and PostgreSQL."""
     if metafunc.definition.get_closest_marker("each_database"):
+        from support.databases import KINDS
+
         if "database_kind" not in metafunc.fixturenames:
             metafunc.fixturenames.append("database_kind")
         kinds = [pytest.param(kind, marks=[pytest.mark.postgres] * (kind == "postgres")) for kind in KINDS]
@@ -204,7 +210,11 @@ def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
     """Skip PostgreSQL tests, or fail them in CI, when its binaries are missing."""
-    if item.get_closest_marker("postgres") and postgres.binaries() is None:
+    if not item.get_closest_marker("postgres"):
+        return
+    from support import postgres
+
+    if postgres.binaries() is None:
         report_missing("PostgreSQL's binaries are not installed (Debian: postgresql)")
 
 
@@ -239,9 +249,12 @@ def no_error_is_logged(request: pytest.FixtureRequest) -> Iterator[None]:
 @pytest.fixture(autouse=True)
 def sheets_are_hung(request: pytest.FixtureRequest) -> Iterator[None]:
     """Report every notice as posted on paper at once, unless the test uses `stage` or is marked ``unhung``."""
-    if "stage" in request.fixturenames or request.node.get_closest_marker("unhung"):
+    posts_itself = "stage" in request.fixturenames or request.node.get_closest_marker("unhung")
+    if posts_itself or not request.config.stash[_USES_APPLICATION]:
         yield
         return
+    from support import application, boards
+
     if "app" in request.fixturenames:
         application.connect()
     with boards.at_once():
@@ -251,6 +264,10 @@ def sheets_are_hung(request: pytest.FixtureRequest) -> Iterator[None]:
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Iterator[None]:
     """Restore any pending cached state before the test body runs."""
+    if not item.config.stash[_USES_APPLICATION]:
+        return (yield)
+    from support.kept import Stand
+
     if Stand.current is not None:
         Stand.current.stand()
     Stand.body = True
@@ -275,6 +292,8 @@ def clock(request: pytest.FixtureRequest, run_folder: Path) -> ManualClock:
     tests.
     """
     if request.node.get_closest_marker("played"):
+        from support import year as year_support
+
         request.getfixturevalue("database_url")
         return ManualClock(year_support.ended(run_folder))
     return ManualClock(START)
@@ -283,6 +302,8 @@ def clock(request: pytest.FixtureRequest, run_folder: Path) -> ManualClock:
 @pytest.fixture
 def databases(run_folder: Path) -> Iterator[Databases]:
     """A factory for fresh databases, which are dropped after the test."""
+    from support.databases import Databases
+
     made = Databases(run_folder)
     yield made
     made.drop_all()
@@ -305,6 +326,9 @@ def database_url(
 
     Marker ``founded`` adds the demo district; ``played`` adds its complete year.
     """
+    from support import founded as founded_support
+    from support import year as year_support
+
     if request.node.get_closest_marker("played"):
         return year_support.url(databases, database_kind, run_folder, home)
     if request.node.get_closest_marker("founded"):
@@ -358,6 +382,9 @@ def app(
     """The complete Flask application in testing mode, so unexpected errors propagate to the test."""
     from micro_projects.extensions import db
     from micro_projects.web import sole_community
+    from support import application
+    from support.client import Client
+    from support.kept import Stand
 
     served = "listening" in request.fixturenames  # the port becomes part of its settings
     made = application.new(settings, clock) if served else application.moved(settings, clock)
@@ -384,6 +411,8 @@ def inside(app: Flask) -> Iterator[Flask]:
 @pytest.fixture
 def client(app: Flask) -> Client:
     """A test client that checks the HTML of every response."""
+    from support.client import Client
+
     made = app.test_client()
     assert isinstance(made, Client)
     return made

@@ -22,11 +22,21 @@ if TYPE_CHECKING:
 
     from micro_projects.kernel.clock import Clock
 
+BUILT_IN_SETTINGS = (
+    "base_url",
+    "demo",
+    "log_format",
+    "metrics_token",
+    "secret_key",
+    "shared",
+    "trusted_proxies",
+)
+"""The settings that `create_app` builds into an application. The others are read when used, so they can be swapped."""
 _KNOWN: dict[tuple[str, ...], tuple[Flask, dict[str, Any]]] = {}
 
 
 def own(settings: Settings) -> tuple[str, ...]:
-    """Return the cache key for an application: its settings without the data locations."""
+    """Return the cache key for a database state: the settings without the data locations."""
     places = (str(settings.home), settings.database_url)
     kind = settings.database_url.split(":")[0]
     return kind, *(said for said in map(str, astuple(settings)) if not said.startswith(places))
@@ -48,13 +58,14 @@ def new(settings: Settings, clock: Clock) -> Flask:
 
 def moved(settings: Settings, clock: Clock) -> Flask:
     """Return the cached application for these settings, reset and pointed at their database and clock."""
-    if own(settings) not in _KNOWN:
+    key = settings.database_url.split(":")[0], *(str(getattr(settings, name)) for name in BUILT_IN_SETTINGS)
+    if key not in _KNOWN:
         app = new(settings, clock)
         assert app.jinja_env  # create the lazy Jinja environment so that it is kept
         before = {name: dict(held) if isinstance(held, dict) else held for name, held in vars(app).items()}
-        _KNOWN[own(settings)] = app, before
+        _KNOWN[key] = app, before
         return app
-    app, before = _KNOWN[own(settings)]
+    app, before = _KNOWN[key]
     _undo(app, before)
     app.config["SQLALCHEMY_DATABASE_URI"] = settings.database_url
     app.extensions.update(settings=settings, clock=clock, vault=Vault.at(settings.keys))

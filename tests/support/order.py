@@ -7,12 +7,12 @@ group stays random, and a file's tests stay together.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from types import ModuleType
 
 import pytest
 
-from support import ballot, seed, stations, year
-
-PLAYED = (ballot, seed, stations, year)
+PLAYED = {"support.ballot", "support.seed", "support.stations", "support.year"}
+"""Named rather than imported, because they import the application."""
 
 
 def rank(item: pytest.Item) -> int:
@@ -25,7 +25,7 @@ def waits(item: pytest.Item) -> bool:
     """Return whether a test depends on the simulated year or part of it."""
     used = vars(getattr(item, "module", None) or object).values()
     marked = item.get_closest_marker("played") or item.get_closest_marker("seeded")
-    return marked is not None or any(one is support for one in used for support in PLAYED)
+    return marked is not None or any(type(value) is ModuleType and value.__name__ in PLAYED for value in used)
 
 
 def arranged(items: Sequence[pytest.Item]) -> list[pytest.Item]:

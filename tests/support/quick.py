@@ -1,4 +1,4 @@
-"""Test speed-ups: cheap password hashing, shared template bytecode and infrequent garbage collection."""
+"""Test speed-ups: shared template bytecode and infrequent garbage collection."""
 
 from __future__ import annotations
 
@@ -8,26 +8,15 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import TypeVar
 
-from argon2 import PasswordHasher
-from flask import Flask
-from jinja2 import FileSystemBytecodeCache
-
-from micro_projects.community.people import actions as people
-
 T = TypeVar("T")
-REAL = people._HASHER
-"""The application's real password hasher, for `tests/community/people/test_passwords.py`."""
 _TESTS = itertools.count(1)
-
-
-def passwords() -> None:
-    """Switch password hashing to the lowest cost."""
-    people._HASHER = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1)
-    people._NOBODY = people._HASHER.hash("nobody")
 
 
 def templates(folder: Path) -> None:
     """Share compiled Jinja templates between all applications of the run through `folder`."""
+    from flask import Flask
+    from jinja2 import FileSystemBytecodeCache
+
     folder.mkdir(exist_ok=True)
     Flask.jinja_options = {"bytecode_cache": FileSystemBytecodeCache(str(folder))}
 

@@ -27,7 +27,7 @@ STAY = {
     # changes a setting of the running application
     "execution/bank/test_second_person.py": {"bank.app.extensions.settings"},
     # the library's own hasher at its lowest cost
-    "support/quick.py": {"people._HASHER", "people._NOBODY"},
+    "support/password_hashing.py": {"people._HASHER", "people._NOBODY"},
     # the next test's database
     "support/application.py": {"db.engines[None]"},
     # this adds hook implementations and removes none

@@ -1,11 +1,11 @@
-"""Passwords are kept as OWASP asks; other tests hash at the lowest cost (`support/quick.py`)."""
+"""Passwords are kept as OWASP asks; other tests hash at the lowest cost (`support/password_hashing.py`)."""
 
 import pytest
 from argon2 import extract_parameters
 from argon2.exceptions import VerifyMismatchError
 from argon2.low_level import Type
 
-from support.quick import REAL
+from support.password_hashing import REAL
 
 
 def test_a_password_costs_whoever_tries_many():

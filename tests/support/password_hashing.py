@@ -1,0 +1,16 @@
+"""Cheap password hashing for tests."""
+
+from __future__ import annotations
+
+from argon2 import PasswordHasher
+
+from micro_projects.community.people import actions as people
+
+REAL = people._HASHER
+"""The application's real password hasher, for `tests/community/people/test_passwords.py`."""
+
+
+def use_lowest_cost() -> None:
+    """Switch password hashing to the lowest cost."""
+    people._HASHER = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1)
+    people._NOBODY = people._HASHER.hash("nobody")
