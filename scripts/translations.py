@@ -38,7 +38,8 @@ STRING = re.compile(r"""'([^'\n]*)'|"([^"\n]*)\"""")
 SENTENCE = re.compile(r"[\u3400-\u9fff]{4}")
 FORMS = re.compile(r"\{[^{|}]*\|[^{|}]*\}")
 NEXT_SENTENCE = re.compile(
-    r"""\{\{ _\(["']([^"']+)["'][^{}]*\}\}(?:\{% (?:if [^%]*|endif )%\})*(?=\{\{ _\(["']([^"']+))"""
+    r"""\{\{\s+_\(\s*["']([^"']+)["'][^{}]*\}\}(?:\{%\s+(?:if [^%]*|endif\s+)%\})*"""
+    r"""(?=\{\{\s+_\(\s*["']([^"']+))"""
 )
 FORMER = "former.po"
 """Earlier wordings that stored rows may still use as their message id; these are never obsolete."""
@@ -145,10 +146,14 @@ def _faults_of(entry: Message, used: Found) -> Iterator[str]:
 def _run_together(root: Path, english: dict[str, str]) -> Iterator[str]:
     """Yield a problem line where a template joins two sentences that need a space between them in English."""
     for path in sorted((root / "templates").rglob("*.html")):
-        for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
-            for first, second in NEXT_SENTENCE.findall(line):
-                if english.get(first, "").endswith((".", "?", "!")) and english.get(second, " ")[:1] != " ":
-                    yield f"{path.relative_to(root)}:{number}: no space before: {_short(second)}"
+        # White space that a "-" strips moves inside the tag, which keeps the line numbers.
+        text = re.sub(r"(\s*)(\{[{%])-", r"\2\1", path.read_text(encoding="utf-8"))
+        text = re.sub(r"-([}%]\})(\s*)", r"\2\1", text)
+        for match in NEXT_SENTENCE.finditer(text):
+            first, second = match.groups()
+            if english.get(first, "").endswith((".", "?", "!")) and english.get(second, " ")[:1] != " ":
+                number = text.count("\n", 0, match.start(2)) + 1
+                yield f"{path.relative_to(root)}:{number}: no space before: {_short(second)}"
 
 
 def _bare_in_templates(root: Path, ids: set[str | None]) -> Iterator[str]:

@@ -5,15 +5,18 @@ from __future__ import annotations
 from contextvars import Context
 from typing import Any
 
-from flask import has_app_context
+from flask import has_app_context, request_finished
 from flask.testing import FlaskClient
 from itsdangerous import URLSafeTimedSerializer
 
 from micro_projects.demo.visitor import Page
 from micro_projects.web.preview import SEEN
-from support import pages, sent_again
+from support import html_layout, pages, sent_again
 
 _CSRF = "0123456789abcdef0123456789abcdef01234567"
+
+# A signal, so that the in-process httpx clients read the same pages as this client.
+request_finished.connect(html_layout.compact_response)
 
 
 class Client(FlaskClient):

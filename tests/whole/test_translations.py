@@ -80,6 +80,11 @@ def project(tmp_path: Path, code: str = CODE, template: str = "", **po: str) -> 
             {"template": "{{ _('需要%(n)s人附议。', n=2) }}{% if so %}{{ _('公示') }}{% endif %}"},
             ["templates/page.html:1: no space before: 公示"],
         ),
+        (
+            {"template": "{{ _('需要%(n)s人附议。', n=2) }}\n{%- if so -%}\n  {{ _('公示') }}\n{% endif %}"},
+            ["templates/page.html:3: no space before: 公示"],
+        ),
+        ({"template": "{{ _('需要%(n)s人附议。', n=2) }}\n{{ _('公示') }}"}, []),
         ({"template": "<p>公示</p>"}, ["templates/page.html:1: Chinese outside _(): <p>公示</p>"]),
         ({"template": "{{ row('合计') }}"}, ["templates/page.html: Chinese outside _(): 合计"]),
         (

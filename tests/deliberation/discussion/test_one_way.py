@@ -41,7 +41,7 @@ def test_what_was_said_becomes_a_reason_with_one_press(story: Story, client: Cli
     for text in ("老人要坐。", "不占通道。", "晚上有灯。", "就在门口。"):
         assert client.post(f"{here}/comments", data={"stance": "for", "text": text}).status_code == 303
     page = client.get(f"{here}/discussion").text
-    forms = re.findall(r'action="([^"]+/argument)".*?name="text" value="([^"]+)"', page)
+    forms = re.findall(r'action="([^"]+/argument)"(?:(?!</form>).)*?name="text" value="([^"]+)"', page)
     assert [text for _, text in forms] == ["就在门口。", "晚上有灯。", "不占通道。", "老人要坐。"]
     pressed = [client.post(url, data={"side": "for", "text": text}).status_code for url, text in forms]
     assert pressed == [303, 303, 303, 409]  # three of one person, however they are written

@@ -278,7 +278,7 @@ def test_it_stands_in_calendars_until_it_is_cancelled(hall: Hall, client) -> Non
 def test_its_page_promises_no_vote_of_the_residents(hall: Hall, client) -> None:
     """The council may resolve the cycle."""
     hall.call()
-    (said,) = (line for line in client.get(f"/forums/{hall.code}").text.splitlines() if "不作决定" in line)
+    (said,) = (part for part in client.get(f"/forums/{hall.code}").text.split("</p>") if "不作决定" in part)
     assert "居民投票" not in said
 
 

@@ -283,7 +283,7 @@ def test_a_step_refused_after_the_period_names_the_release_time(d1):
         "公示期已满.*意见箱核对以后，最早.*3月10日 周二 12:00生效.*3月12日 周四 12:00生效", explain()
     )
     confirm(d1)
-    assert re.search("公示期已满.*3月10日 周二 12:00自动生效", explain())
+    assert re.search("公示期已满(?:(?!</p>).)*3月10日 周二 12:00自动生效", explain())
     d1.at(NOON)
     assert "生效时间已到" in explain()
 

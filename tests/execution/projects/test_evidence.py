@@ -119,7 +119,7 @@ def test_a_photo_of_the_firm_before_leads_to_that_firms_milestone(works: Works, 
     ProjectPages(works.replaced()).next_firm("contractor2", 5_000)
     add(people.as_("contractor2"), first, "扶手", photo())
     people.post(f"{first}/deliver", text="第二家做的")
-    (link,) = re.findall(r'以前用过.*?href="([^"]+)"', people.nobody().get(first))
+    (link,) = re.findall(r'以前用过(?:(?!</p>).)*?href="([^"]+)"', people.nobody().get(first))
     assert "头一家做的" in people.get(link)
     assert "第二家做的" in people.get(f"{first}?photo=none")
 
