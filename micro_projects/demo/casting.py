@@ -56,3 +56,10 @@ GUIYUAN = Cast("FT-GY", "桂园社区", "Guiyuan Community", "桂园街 5 号", 
 MEILIN = Cast("FT-ML", "梅林社区", "Meilin Community", "梅林巷 11 号", "0000-3456789", "ml-", "DEMO3", 1200)
 ZHUYUAN = Cast("FT-ZY", "竹园社区", "Zhuyuan Community", "竹园路 2 号", "0000-4567890", "zy-", "DEMO4", 1600)
 EVERY = (LIANHUA, GUIYUAN, MEILIN, ZHUYUAN)
+VISITOR = "resident60"
+"""The script login that demo visitors use."""
+
+
+def find_cast(text: str) -> Cast | None:
+    """Return the demo community whose code occurs in a URL or in another code."""
+    return next((cast for cast in EVERY if cast.code in text), None)

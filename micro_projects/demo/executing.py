@@ -97,13 +97,7 @@ def draw_supervisors(stage: Stage, works: Sequence[Work]) -> None:
     lots = []
     due = stage.clock.at + timedelta(days=1)
     for work in works:
-        page = stage.by("worker1").submit(
-            f"/projects/{work.code}/supervise/lot",
-            "/lot",
-            number_source=f"福利彩票 3D {due:%Y%m%d} 期开奖号码",
-            number_due_at=f"{due.astimezone(ZONE):%Y-%m-%dT%H:%M}",
-        )
-        lots.append(page.path)
+        lots.append(prepare_draw(stage, work.code, due))
     stage.go(due + timedelta(hours=1))
     for work, lot in zip(works, lots, strict=True):
         for login in ("worker1", "affairs"):
@@ -111,6 +105,17 @@ def draw_supervisors(stage: Stage, works: Sequence[Work]) -> None:
         work.supervisors = supervisors(stage, work.code)
         stage.by(work.supervisors[0]).submit(f"/projects/{work.code}/supervise/guide", "/guide")
         stage.step("X2", f"公开抽签产生监督员 {len(work.supervisors)} 人", lot)
+
+
+def prepare_draw(stage: Stage, code: str, due: datetime) -> str:
+    """Demo step: name the public number that will draw a project's supervisors, and return the draw's URL."""
+    page = stage.by("worker1").submit(
+        f"/projects/{code}/supervise/lot",
+        "/lot",
+        number_source=f"福利彩票 3D {due:%Y%m%d} 期开奖号码",
+        number_due_at=f"{due.astimezone(ZONE):%Y-%m-%dT%H:%M}",
+    )
+    return page.path
 
 
 def supervisors(stage: Stage, code: str) -> list[str]:
@@ -133,6 +138,12 @@ def procure(stage: Stage, works: Sequence[Work]) -> None:
 
 def invite(stage: Stage, works: Sequence[Work]) -> None:
     """Demo step: invite bids, submit three sealed bids per project and advance to the opening time."""
+    opens = collect_bids(stage, works)
+    stage.go(opens + timedelta(minutes=5))
+
+
+def collect_bids(stage: Stage, works: Sequence[Work]) -> datetime:
+    """Demo step: invite and submit bids, and return when they may be opened."""
     opens = max(stage.clock.at + timedelta(days=5), *(_earliest(stage, work.code) for work in works))
     for work, quoted in zip(works, cycle(QUOTED), strict=False):
         stage.by("officer").submit(
@@ -149,7 +160,7 @@ def invite(stage: Stage, works: Sequence[Work]) -> None:
                 days="35",
                 text="含全部材料、人工、运输和一年质保。",
             )
-    stage.go(opens + timedelta(minutes=5))
+    return opens
 
 
 def _earliest(stage: Stage, code: str) -> datetime:
@@ -161,6 +172,11 @@ def _earliest(stage: Stage, code: str) -> datetime:
 def award(stage: Stage, work: Work) -> None:
     """Demo step: open a project's bids and award it to the lowest bidder."""
     stage.by("worker1").submit(f"/projects/{work.code}/procurement", "/procurement/open")
+    choose_bidder(stage, work)
+
+
+def choose_bidder(stage: Stage, work: Work) -> None:
+    """Demo step: award a project whose bids are open to the lowest bidder."""
     page = stage.by("officer").get(f"/projects/{work.code}/award")
     firm = page.form("/award", frozenset({"contractor"})).choices["contractor"][0]
     page = stage.by("officer").send(page, "/award", contractor=firm, reason="报价最低，两年内无不良记录。")
@@ -181,39 +197,44 @@ def awarded(stage: Stage, code: str) -> tuple[str, Money]:
 
 def contract(stage: Stage, works: Sequence[Work]) -> None:
     """Demo step: sign each project's contract, start work and pay the advance (X4)."""
-    today = stage.clock.at.astimezone(ZONE).date()
     for n, work in enumerate(works, 1):
-        work.advance = Money(work.contract.fen * 20 // 100 // 100 * 100)
-        first = Money((work.contract - work.advance).fen * FIRST // 100 // 100 * 100)
-        work.parts = (first, work.contract - work.advance - first)
-        page = stage.by("officer").get(f"/projects/{work.code}/contract")
-        rows = {name: "" for name in page.form("/contract").values if name.startswith("milestones-")}
-        for k, (title, weight, amount, days) in enumerate(
-            (("材料进场、主体完成", FIRST, work.parts[0], 20), ("收尾、清场、试用", LAST, work.parts[1], 38))
-        ):
-            rows |= {
-                f"milestones-{k}-title": title,
-                f"milestones-{k}-evidence": "现场照片和材料合格证",
-                f"milestones-{k}-weight": str(weight),
-                f"milestones-{k}-amount": amount.plain(),
-                f"milestones-{k}-due_on": f"{today + timedelta(days=days):%Y-%m-%d}",
-            }
-        page = stage.by("officer").send(
-            page,
-            "/contract",
-            number=f"福街办微合〔{today.year}〕{n:02d}",
-            amount=work.contract.plain(),
-            advance=work.advance.plain(),
-            signed_on=f"{today:%Y-%m-%d}",
-            starts_on=f"{today + timedelta(days=1):%Y-%m-%d}",
-            ends_on=f"{today + timedelta(days=40):%Y-%m-%d}",
-            **rows,
-        )
-        stage.step("X4", f"签订合同 {work.contract}", page)
+        sign_contract(stage, work, n)
     stage.pass_days(1)
     for work in works:
         stage.by("worker1").submit(f"/projects/{work.code}/start")
     pay(stage, [(work, "advance", work.advance) for work in works])
+
+
+def sign_contract(stage: Stage, work: Work, number: int) -> None:
+    """Demo step: sign a contract with an advance and two milestones; work starts the next day."""
+    today = stage.clock.at.astimezone(ZONE).date()
+    work.advance = Money(work.contract.fen * 20 // 100 // 100 * 100)
+    first = Money((work.contract - work.advance).fen * FIRST // 100 // 100 * 100)
+    work.parts = (first, work.contract - work.advance - first)
+    page = stage.by("officer").get(f"/projects/{work.code}/contract")
+    rows = {name: "" for name in page.form("/contract").values if name.startswith("milestones-")}
+    for k, (title, weight, amount, days) in enumerate(
+        (("材料进场、主体完成", FIRST, work.parts[0], 20), ("收尾、清场、试用", LAST, work.parts[1], 38))
+    ):
+        rows |= {
+            f"milestones-{k}-title": title,
+            f"milestones-{k}-evidence": "现场照片和材料合格证",
+            f"milestones-{k}-weight": str(weight),
+            f"milestones-{k}-amount": amount.plain(),
+            f"milestones-{k}-due_on": f"{today + timedelta(days=days):%Y-%m-%d}",
+        }
+    page = stage.by("officer").send(
+        page,
+        "/contract",
+        number=f"福街办微合〔{today.year}〕{number:02d}",
+        amount=work.contract.plain(),
+        advance=work.advance.plain(),
+        signed_on=f"{today:%Y-%m-%d}",
+        starts_on=f"{today + timedelta(days=1):%Y-%m-%d}",
+        ends_on=f"{today + timedelta(days=40):%Y-%m-%d}",
+        **rows,
+    )
+    stage.step("X4", f"签订合同 {work.contract}", page)
 
 
 @accept_single_claim
@@ -224,14 +245,8 @@ def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelt
     paths = []
     for work, what, amount in claims:
         work.payments += 1
-        stage.by(work.contractor).submit(
-            f"/projects/{work.code}/payments/new",
-            what=what,
-            amount=amount.plain(),
-            number=f"{stage.cast.number}{work.code[-3:]}{stage.clock.at:%y%m}{work.payments:02d}",
-            issued_on=stage.clock.at.astimezone(ZONE).date().isoformat(),
-            tax=Money(amount.fen * 3 // 103).plain(),
-        )
+        invoice = f"{stage.cast.number}{work.code[-3:]}{stage.clock.at:%y%m}{work.payments:02d}"
+        request_payment(stage, work, what, amount, invoice)
         paths.append(f"/projects/{work.code}/payments/{work.payments}")
     stage.go(stage.clock.at + pause)
     for path in paths:
@@ -242,8 +257,28 @@ def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelt
         stage.step("X7", f"拨付 {amount}，三人经手", page)
 
 
+def request_payment(stage: Stage, work: Work, what: str, amount: Money, invoice: str) -> None:
+    """Demo step: request a payment as the contractor, with this invoice number."""
+    stage.by(work.contractor).submit(
+        f"/projects/{work.code}/payments/new",
+        what=what,
+        amount=amount.plain(),
+        number=invoice,
+        issued_on=stage.clock.at.astimezone(ZONE).date().isoformat(),
+        tax=Money(amount.fen * 3 // 103).plain(),
+    )
+
+
 def milestone(stage: Stage, work: Work, number: int) -> None:
     """Demo step: deliver, inspect and verify milestone `number` of a project (X5)."""
+    deliver_milestone(stage, work, number)
+    stage.pass_days(1)
+    inspect_milestone(stage, work, number)
+    verify_milestone(stage, work, number)
+
+
+def deliver_milestone(stage: Stage, work: Work, number: int) -> None:
+    """Demo step: deliver a milestone with its evidence as the contractor."""
     path = f"/projects/{work.code}/milestones/{number}"
     stage.by(work.contractor).submit(
         f"{path}/files",
@@ -258,7 +293,11 @@ def milestone(stage: Stage, work: Work, number: int) -> None:
         line = {"lines-0-delivered_on": today, "lines-0-title": work.title, "lines-0-quantity": "12"}
     text = "按合同完成，记录附后。" if line else "按图施工完成，材料合格证附后。"
     stage.by(work.contractor).send(page, "/deliver", text=text, **line)
-    stage.pass_days(1)
+
+
+def inspect_milestone(stage: Stage, work: Work, number: int) -> None:
+    """Demo step: inspect a delivered milestone as a supervisor."""
+    path = f"/projects/{work.code}/milestones/{number}"
     stage.by(work.supervisors[0]).submit(
         f"{path}/inspect",
         "/inspect",
@@ -269,6 +308,11 @@ def milestone(stage: Stage, work: Work, number: int) -> None:
         text="到现场看过，做得结实。",
         alt="监督员查验时拍的现场",
     )
+
+
+def verify_milestone(stage: Stage, work: Work, number: int) -> None:
+    """Demo step: verify an inspected milestone as a worker."""
+    path = f"/projects/{work.code}/milestones/{number}"
     page = stage.by("worker1").submit(f"{path}/verify", "/verify", passed="yes", text="与合同一致。")
     stage.step("X5", f"节点 {number} 提交、查验、核实", page)
 
@@ -300,18 +344,23 @@ def accept(stage: Stage, works: Sequence[Work], *, rectified: Work | None) -> No
     The `rectified` one first fails an item.
     """
     for work in works:
-        _request_acceptance(stage, work)
-        _look(stage, work, fault=work is rectified)
-        page = stage.by("officer").get(f"/projects/{work.code}/acceptance/accept")
-        signer = {"signed_by": "管养单位经办人"} if "signed_by" in page.form("/accept").offered else {}
-        page = stage.by("officer").send(page, "/accept", **signer)
-        stage.step("X8", "监督员会签，街道确认验收，移交管养单位", page)
+        request_acceptance(stage, work)
+        inspect_items(stage, work, fault=work is rectified)
+        confirm_acceptance(stage, work)
     _say_how_it_is(stage, rectified or works[0])
     pay(stage, [(work, "milestone:2", work.parts[1]) for work in works])
     proposing.see_through(stage, *(f"{work.code}-E3" for work in works))
 
 
-def _look(stage: Stage, work: Work, *, fault: bool) -> None:
+def confirm_acceptance(stage: Stage, work: Work) -> None:
+    """Demo step: confirm a co-signed acceptance as the officer."""
+    page = stage.by("officer").get(f"/projects/{work.code}/acceptance/accept")
+    signer = {"signed_by": "管养单位经办人"} if "signed_by" in page.form("/accept").offered else {}
+    page = stage.by("officer").send(page, "/accept", **signer)
+    stage.step("X8", "监督员会签，街道确认验收，移交管养单位", page)
+
+
+def inspect_items(stage: Stage, work: Work, *, fault: bool) -> None:
     """Demo step: inspect all acceptance items; with `fault`, fail the first, have it rectified and inspect it
     again.
     """
@@ -333,14 +382,19 @@ def _look(stage: Stage, work: Work, *, fault: bool) -> None:
     )
     stage.step("X8", "监督员发现一项不合格，限期整改", path)
     stage.pass_days(1)
+    rectify_item(stage, work, one)
+    supervisor.submit(f"{one}/again", "/again", passed="yes", text="摸过了，不划手。")
+
+
+def rectify_item(stage: Stage, work: Work, item_url: str) -> None:
+    """Demo step: rectify a failed acceptance item as the contractor."""
     stage.by(work.contractor).submit(
-        f"{one}/mend",
+        f"{item_url}/mend",
         "/mend",
         files={"photo": ("mended.jpg", illustrate(work.title, "after"), "image/jpeg")},
         text="已重新打磨并包上护角。",
         alt="包好护角的扶手",
     )
-    supervisor.submit(f"{one}/again", "/again", passed="yes", text="摸过了，不划手。")
 
 
 def _say_how_it_is(stage: Stage, work: Work) -> None:
@@ -356,7 +410,7 @@ def _say_how_it_is(stage: Stage, work: Work) -> None:
     stage.step("X8", "居民说使用感受，社区答复", path)
 
 
-def _request_acceptance(stage: Stage, work: Work) -> None:
+def request_acceptance(stage: Stage, work: Work) -> None:
     """Demo step: request acceptance as the contractor, with before and after photos."""
     page = stage.by(work.contractor).get(f"/projects/{work.code}/acceptance/request")
     if "asked" in page.form("/request").offered:  # a service

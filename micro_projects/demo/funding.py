@@ -8,8 +8,10 @@ from micro_projects.demo.stage import Stage
 
 def top_up(stage: Stage, base: str, amount: str, document: str, reason: str) -> None:
     """Demo step: submit a district top-up of the budget and have finance confirm it (X1)."""
-    stage.by("district").submit(f"{base}/money/top-ups/new", amount=amount, document=document, reason=reason)
-    page = stage.by("finance").submit(f"{base}/money/top-ups/1", "/confirm")
+    page = stage.by("district").submit(
+        f"{base}/money/top-ups/new", amount=amount, document=document, reason=reason
+    )
+    page = stage.by("finance").submit(page.path, "/confirm")
     stage.step("X1", f"区里追加拨款 {amount} 元，两个部门经手", page)
 
 

@@ -3,15 +3,21 @@
 from __future__ import annotations
 
 from typing import Any
+from urllib.parse import urlsplit
 
-from flask import Blueprint, Flask, current_app, redirect, render_template, request, url_for
+from flask import Blueprint, Flask, current_app, redirect, render_template, request, session, url_for
 
 from micro_projects.community.people import queries as people
+from micro_projects.community.people.models import Account
 from micro_projects.community.people.sign_in.two_step_views import enter
-from micro_projects.demo import casting, english, moving, positions
+from micro_projects.community.places import queries as places
+from micro_projects.demo import casting, english, journey, moving, phases, positions
+from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
+from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.access import allow
-from micro_projects.web.context import now
+from micro_projects.web.context import get_actor_or_none, now
+from micro_projects.web.security import same_site
 
 bp = Blueprint("demo", __name__)
 STATIONS = {
@@ -26,9 +32,14 @@ STATIONS = {
     "decided": (N_("街道已经审定，就要动工"), N_("查看本年度")),
     "building": (N_("正在施工"), N_("查看工程和付款")),
     "in_use": (N_("已经验收，正在使用"), N_("查看支出")),
+    "evaluating": (N_("正在请居民评价"), N_("评价这个项目")),
     "ended": (N_("这一年办完了"), N_("查看这一年")),
 }
 """The demo stages in order, each with its status label and a call to action."""
+
+RESIDENT = "demo_resident"
+"""The session key of the resident that the visitor was before trying another role."""
+_PROPOSAL_PAGES = ("proposals.proposal", "proposals.receipt")
 
 NOT_HERE = Refusal("not_in_demo", N_("演示里没有这个社区。"), N_("请从页面上方的演示栏选一个。"), 404)
 
@@ -51,53 +62,142 @@ def _bar() -> dict[str, Any]:
             "stations": STATIONS,
             "moving": moving.played(home),
             "can_move": moving.can_move(current_app),
+            "find_journey": _find_journey,
         }
     }
+
+
+def _get_person_id() -> int | None:
+    """Return who is signed in."""
+    actor = get_actor_or_none()
+    return actor.person_id if actor else None
+
+
+def _find_journey() -> journey.Journey | None:
+    """Return what to say above the page, if it shows a proposal of the visitor's."""
+    code = (request.view_args or {}).get("code", "")
+    cast = casting.find_cast(code) if request.endpoint in _PROPOSAL_PAGES else None
+    proposal = proposals.find(code) if cast else None
+    if cast and proposal and proposal.author_id in phases.list_visitor_ids(cast, _get_person_id()):
+        return journey.describe_journey(proposal, now())
+    return None
+
+
+def _list_casts() -> list[casting.Cast]:
+    """Return the demo's communities; none until the demo has been filled."""
+    return phases.list_casts() if positions.stands(current_app.extensions["settings"].home) else []
+
+
+def _get_cast(place: str) -> casting.Cast:
+    """Return a demo community. Raises `Refused` (404) for an unknown code."""
+    return require_found(next((cast for cast in _list_casts() if cast.code == place), None), NOT_HERE)
+
+
+def _describe(cast: casting.Cast) -> positions.Stand:
+    """Return where a community stands for this visitor."""
+    return phases.describe_community(cast, now(), _get_person_id())
 
 
 @bp.get("/demo")
 @allow("front.read")
 def guide() -> Any:
-    """Show the demo guide and the progress of any running simulation."""
-    return render_template("demo/guide.html", stuck=moving.stuck(current_app.extensions["settings"].home))
+    """Show the demo guide, or a running skip's progress. After a skip, redirect to the visitor's proposal."""
+    home = current_app.extensions["settings"].home
+    if (progress := moving.played(home)) is not None:
+        return render_template("demo/progress.html", progress=progress)
+    db.session.rollback()  # the skip may have ended after this request began to read
+    casts, failure = _list_casts(), moving.read_failure(home)
+    own = {cast.code: phases.find_own_proposal(cast, _get_person_id()) for cast in casts}
+    skipped = request.args.get("skipped", "") if failure is None else ""
+    if (proposal := own.get(skipped)) and proposal.is_public:
+        return redirect(url_for("proposals.proposal", code=proposal.code), 303)
+    return render_template(
+        "demo/guide.html",
+        stands=[_describe(cast) for cast in casts],
+        journeys=[journey.describe_journey(proposal, now()) for proposal in own.values() if proposal],
+        failure=failure,
+        skipped=skipped,
+    )
 
 
 @bp.post("/demo/enter")
 @allow("people.sign_in")
 def enter_as() -> Any:
     """Sign in as a resident, moderator or auditor, and redirect to where that role has something to do."""
-    stands = positions.stands(current_app.extensions["settings"].home)
-    role = request.form.get("demo_role")
-    require(stands and role in ("resident", "moderator", "auditor"), NOT_HERE)
-    stand = min(stands, key=lambda one: one.station != ("council" if role == "moderator" else "voting"))
+    casts, role = _list_casts(), request.form.get("demo_role")
+    require(casts and role in ("resident", "moderator", "auditor"), NOT_HERE)
+    if role == "resident":
+        return _enter_as_resident(casts)
     if role == "auditor":
-        login, url = "auditor", url_for("reports.open_compliance")
-    elif role == "moderator":
-        login = next(one for one in casting.EVERY if one.code == stand.place).login("moderator")
-        url = f"{stand.url}/chair" if stand.url.startswith("/sessions/") else url_for("front.desk")
-    else:
-        login, url = stand.visitor, stand.url
-    return enter(require_found(people.account(login), NOT_HERE), url)
+        return _sign_in("auditor", url_for("reports.open_compliance"))
+    home = _find_home(_recall_resident())
+    stand = min(
+        map(_describe, casts),
+        key=lambda stand: (stand.station != "council", home is None or stand.place != home.code),
+    )
+    url = f"{stand.url}/chair" if stand.url.startswith("/sessions/") else url_for("front.desk")
+    return _sign_in(_get_cast(stand.place).login("moderator"), url)
+
+
+def _enter_as_resident(casts: list[casting.Cast]) -> Any:
+    """Sign in as the resident that the visitor already is or was, and keep the page that they were heading for."""
+    resident, person_id = _recall_resident(), _get_person_id()
+    url = same_site(request.form.get("next"), "")
+    is_staff = person_id is not None and (resident is None or resident.person_id != person_id)
+    if is_staff or urlsplit(url).path in ("/", url_for("demo.guide")):  # a staff page would be refused
+        url = ""
+    cast = (
+        _find_home(resident)
+        or casting.find_cast(url)
+        or next((cast for cast in casts if phases.list_own_proposals(cast, None)), None)
+        or (casts[0] if url else min(casts, key=lambda cast: _describe(cast).station != "voting"))
+    )
+    if not url:
+        own = phases.find_own_proposal(cast, resident.person_id if resident else None)
+        url = url_for("proposals.proposal", code=own.code) if own else _describe(cast).url
+    return _sign_in(resident.login if resident else cast.login(casting.VISITOR), url)
+
+
+def _recall_resident() -> Account | None:
+    """Return the resident who is signed in, or who was before the visitor tried another role."""
+    actor = get_actor_or_none()
+    if actor and actor.rolls and actor.roles <= {"resident", "supervisor"}:
+        return db.session.get(Account, actor.id)
+    return people.account(session.get(RESIDENT, ""))
+
+
+def _find_home(resident: Account | None) -> casting.Cast | None:
+    """Return the demo community on whose roll a resident is."""
+    entry = people.entry_of(resident.person_id) if resident else None
+    return next(
+        (cast for cast in _list_casts() if entry and places.place(cast.code).id == entry.place_id), None
+    )
+
+
+def _sign_in(login: str, url: str) -> Any:
+    """Redirect to `url` as this account, remembering which resident the visitor was."""
+    account, resident = require_found(people.account(login), NOT_HERE), _recall_resident()
+    if account.person_id == _get_person_id():
+        return redirect(url, 303)  # a new session would invalidate the forms in other tabs
+    remembered = resident.login if resident else ""
+    response = enter(account, url)
+    session[RESIDENT] = remembered
+    return response
 
 
 @bp.post("/demo/<place>/try")
 @allow("people.sign_in")
 def try_it(place: str) -> Any:
-    """Sign in as the community's demo resident and redirect to the page for its current stage."""
-    stand = _stand(place)
-    return enter(require_found(people.account(stand.visitor), NOT_HERE), stand.url)
+    """Become a resident of the community, and redirect to ``next`` or to the page for its current phase."""
+    cast, resident = _get_cast(place), _recall_resident()
+    login = resident.login if resident and _find_home(resident) == cast else cast.login(casting.VISITOR)
+    return _sign_in(login, same_site(request.form.get("next"), _describe(cast).url))
 
 
 @bp.post("/demo/<place>/next")
 @allow("front.read")
 def go_on(place: str) -> Any:
-    """Start simulating a demo community's next phase in the background and redirect to the demo guide."""
+    """Start simulating a demo community's next phase in the background and redirect to its progress."""
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
-    moving.begin(app, _stand(place).place)
-    return redirect(url_for("demo.guide"), 303)
-
-
-def _stand(place: str) -> positions.Stand:
-    """Return a demo community's current stage. Raises `Refused` (404) for an unknown community."""
-    stands = positions.stands(current_app.extensions["settings"].home)
-    return require_found(next((one for one in stands if one.place == place), None), NOT_HERE)
+    has_begun = moving.begin(app, _get_cast(place).code, _get_person_id())
+    return redirect(url_for("demo.guide", skipped=place if has_begun else None), 303)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import logging
+import shutil
 import threading
 from dataclasses import asdict
 from datetime import datetime
@@ -26,6 +27,8 @@ from micro_projects.web.transactions import begin_write
 log = logging.getLogger(__name__)
 PROGRESS, STUCK = "demo_progress", "demo_stuck"
 """Files in the home folder: the running simulation's log, and the log of one that failed."""
+FAILURE = "demo_failure.json"
+"""A file in the home folder with the community and the reason of a failed simulation."""
 CLOCK_SET = Refusal(
     "demo_clock_set",
     N_("演示的时间是启动时指定的，不能往前拨。"),
@@ -55,14 +58,22 @@ def stuck(home: Path) -> list[str]:
     return (home / STUCK).read_text(encoding="utf-8").splitlines() if (home / STUCK).exists() else []
 
 
+def read_failure(home: Path) -> dict[str, str] | None:
+    """Return the last simulation's ``place`` and ``reason`` if it failed; both are missing if the server stopped."""
+    try:
+        return dict(json.loads((home / FAILURE).read_text(encoding="utf-8")))
+    except FileNotFoundError:
+        return {} if (home / STUCK).exists() else None
+
+
 def can_move(app: Flask) -> bool:
     """Return whether the demo's clock can be advanced, which it cannot if the CLOCK setting fixes it."""
     return isinstance(app.extensions["clock"], KeptClock)
 
 
-def begin(app: Flask, place: str) -> bool:
+def begin(app: Flask, place: str, person_id: int | None = None) -> bool:
     """Start simulating a demo community's next phase in a background thread; return False if a simulation is
-    already running. Raises `Refused` if the clock is fixed.
+    already running. Raises `Refused` if the clock is fixed. `person_id` is the signed-in visitor.
     """
     require(can_move(app), CLOCK_SET)
     home: Path = app.extensions["settings"].home
@@ -71,7 +82,8 @@ def begin(app: Flask, place: str) -> bool:
     except FileExistsError:
         return False
     (home / STUCK).unlink(missing_ok=True)
-    threading.Thread(target=_play, args=(app, place), name=f"demo {place}", daemon=True).start()
+    (home / FAILURE).unlink(missing_ok=True)
+    threading.Thread(target=_play, args=(app, place, person_id), name=f"demo {place}", daemon=True).start()
     return True
 
 
@@ -99,11 +111,13 @@ class Served(KeptClock):
             db.session.execute(update(Heartbeat).values(seen_at=self.now()))
 
 
-def _play(app: Flask, place: str) -> None:
+def _play(app: Flask, place: str, person_id: int | None) -> None:
     """Simulate a community's next stage, recording progress or failure in the home folder."""
     from micro_projects.demo import stations
     from micro_projects.demo.browsing import browser
+    from micro_projects.demo.skipping.runner import skip_phase
     from micro_projects.demo.stage import Stage
+    from micro_projects.demo.visitor import Stuck
 
     settings = app.extensions["settings"]
     progress: Path = settings.home / PROGRESS
@@ -116,11 +130,13 @@ def _play(app: Flask, place: str) -> None:
     clock = Served(app.extensions["clock"].file, app)
     stage = Stage(app, clock, lambda: browser(app), settings.demo_password, say, stations.cast(place))
     try:
-        stations.go_on(stage)
-    except Exception:
-        log.exception("the demo's story got stuck")
-        progress.replace(settings.home / STUCK)
-    finally:
-        stage.close()
+        skip_phase(stage, person_id)
         write_stands(app)
+    except Exception as error:
+        log.exception("skipping %s failed", place)
+        failure = {"place": place, "reason": str(error) if isinstance(error, Stuck) else repr(error)}
+        atomic_file.write_atomically(settings.home / FAILURE, json.dumps(failure).encode(), 0o644)
+        shutil.copyfile(progress, settings.home / STUCK)
+    finally:
         progress.unlink(missing_ok=True)
+        stage.close()

@@ -42,6 +42,11 @@ def post(stage: Stage, code: str) -> None:
         reported = db.session.scalar(select(PostingReport.id).where(PostingReport.notice_id == notice.id))
         if reported or notice.ends_at is None or notice.ends_at <= stage.clock.at:
             return
+    report_posting(stage, code)
+
+
+def report_posting(stage: Stage, code: str) -> None:
+    """Demo step: report with a photo that a notice is on the board."""
     photo = {"photo": ("board.jpg", illustrate(BOARD), "image/jpeg")}
     stage.by("worker1").submit(
         f"/notices/{code}/report", files=photo, board=BOARD, photo_alt=f"贴在{BOARD}的公示"

@@ -47,12 +47,12 @@ def second(stage: Stage, code: str, seconders: Sequence[str]) -> None:
     stage.step("P3", f"{len(seconders)} 人附议", f"/proposals/{code}")
 
 
-def screen(stage: Stage, code: str, *, ground: str = "", reason: str) -> None:
-    """Demo step: screen a proposal, rejecting it if `ground` is given (P4)."""
+def screen(stage: Stage, code: str, *, ground: str = "", reason: str, **fields: str) -> None:
+    """Demo step: screen a proposal, rejecting it if `ground` is given (P4). `fields` fill what the author left open."""
     path = f"/proposals/{code}/screening"
     stage.by("worker1").submit(path, "/screening/prepare", ground=ground, note="材料齐全，地点已到现场核对。")
     page = stage.by("officer").submit(
-        path, "/screening", passed="no" if ground else "yes", ground=ground, reason=reason
+        path, "/screening", None, passed="no" if ground else "yes", ground=ground, reason=reason, **fields
     )
     stage.step("P4", "初审未通过" if ground else "初审通过", page)
 

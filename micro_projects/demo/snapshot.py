@@ -25,7 +25,7 @@ PASSWORD = "micro-projects-demo"
 DATABASE, KEYS, FILES = "micro-projects.sqlite3", "keys", "files"
 LEFT = "left.json"
 """The archive member that holds the snapshot's end time and script hash."""
-_AROUND = ("browsing", "english", "filling", "guide", "moving", "positions", "snapshot")
+_AROUND = ("browsing", "english", "filling", "guide", "journey", "moving", "positions", "snapshot")
 """Modules left out of the script hash, since they only store and serve the demo."""
 
 

@@ -1,4 +1,4 @@
-"""The stages of a demo cycle, and the scripts that advance a community from each to the next."""
+"""Fixed scripts that take an untouched cycle from phase to phase. Once visitors have acted, `skipping` does."""
 
 from __future__ import annotations
 
@@ -9,21 +9,28 @@ from flask import Flask
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council.sessions import queries as sessions
-from micro_projects.demo import carrying_out, deliberating, meeting, notice_stops, proposing, resolving
+from micro_projects.demo import (
+    carrying_out,
+    casting,
+    deliberating,
+    meeting,
+    notice_stops,
+    phases,
+    proposing,
+    resolving,
+)
 from micro_projects.demo.casting import EVERY, Cast
 from micro_projects.demo.ideas import LAST_YEAR, THIS_YEAR, Idea
 from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS, ZHUYUAN_IDEAS
 from micro_projects.demo.positions import Stand
 from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import FIT, Year
-from micro_projects.execution.project import queries as projects
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.voting.rounds import queries as rounds
+from micro_projects.web.context import now
 
 KNOWN = {idea.title: idea for idea in (*LAST_YEAR, *THIS_YEAR, *GUIYUAN_IDEAS, *MEILIN_IDEAS, *ZHUYUAN_IDEAS)}
-VISITOR = "resident60"
-"""The script login that demo visitors use."""
-_BUILT = {"settled", "evaluating", "closed", "closed_with_reservations", "terminated"}
+VISITOR = casting.VISITOR
 PATIENCE = 90
 """Maximum days to wait for a stage."""
 
@@ -48,32 +55,9 @@ def _idea(code: str) -> Idea:
 
 
 def standing(app: Flask, of: Cast, year: int) -> str:
-    """Return the phase that a demo community's cycle has reached: a key of `NEXT`."""
+    """Return the phase that the first batch of a demo community's year has reached."""
     with app.app_context():
-        cycle = cycles.cycle(of.code, year)
-        states = proposals.states(cycle.id)
-        found = [one.state for one in rounds.of_cycle(cycle.id) if one.state != "void"]
-        live = _live_session(cycle.place_id)
-        works = {projects.project(one).state for one in _approved(cycle.id)}
-    if cycle.state == "ended":
-        return "ended"
-    if works - {"approved", "funded"}:
-        return "in_use" if works <= _BUILT else "building"
-    if pending := notice_stops.find_pending(app, f"{of.code}-{year}"):
-        return pending[1]
-    if "selected" in states and "adopted" in found:  # its notice ran out while another community moved on
-        return "result_notice"
-    if found:
-        return "decided" if "adopted" in found else "counted" if "counted" in found else "voting"
-    # ``on_ballot`` here means its round was voided
-    if live or states & {"advanced", "not_advanced", "on_ballot"}:
-        return "council"
-    return "talking" if "deliberating" in states else "proposing"
-
-
-def _approved(cycle_id: int) -> list[str]:
-    """Return the codes of a cycle's approved proposals, which are also its project codes."""
-    return [one.code for one in proposals.of_cycle(cycle_id) if one.state == "approved"]
+        return phases.locate_batch(cycles.cycle(of.code, year), now()).phase
 
 
 def _round(app: Flask, of: Cast, year: int) -> str:
@@ -221,6 +205,7 @@ NEXT: dict[str, Callable[[Year], None] | None] = {
     "decided": to_building,
     "building": to_use,
     "in_use": to_end,
+    "evaluating": to_end,
     "ended": None,
 }
 """The stages in order, each with the function that advances to the next."""
@@ -232,50 +217,14 @@ def cast(place: str) -> Cast:
 
 
 def go_on(stage: Stage) -> None:
-    """Demo step: advance the community's newest cycle to its next stage, if there is one."""
-    year = again(stage, _newest(stage.app, stage.cast))
-    take = NEXT[standing(stage.app, stage.cast, year.year)]
-    if take is not None:
-        take(year)
+    """Demo step: advance the community to its next phase, if there is one."""
+    from micro_projects.demo.skipping.runner import skip_phase  # it imports this module
+
+    skip_phase(stage)
 
 
 def survey(app: Flask) -> Iterator[Stand]:
     """Yield each demo community's current phase, with the URL and login with which a visitor can take part."""
     with app.app_context():
-        founded = {place.code for place in places.communities()}  # an earlier release's demo has fewer
-    for one in (one for one in EVERY if one.code in founded):
-        year = _newest(app, one)
-        station = standing(app, one, year)
-        yield Stand(
-            one.code, one.name, one.name_en, station, _page(app, one, year, station), one.login(VISITOR)
-        )
-
-
-def _newest(app: Flask, of: Cast) -> int:
-    """Return the year of a community's newest cycle."""
-    with app.app_context():
-        newest = cycles.newest(places.place(of.code).id)
-        assert newest is not None, f"{of.code} has no story"
-        return newest.year
-
-
-def _page(app: Flask, of: Cast, year: int, station: str) -> str:
-    """Return the URL path where a demo visitor can take part in the phase `station` of a community's cycle."""
-    base, round_ = f"/c/{of.code}/{year}", f"/rounds/{_round(app, of, year)}"
-    if station in notice_stops.STOPS.values():
-        pending = notice_stops.find_pending(app, f"{of.code}-{year}")
-        return f"/notices/{pending[0]}" if pending else f"/c/{of.code}/notices"
-    if station == "council":
-        with app.app_context():
-            live = _live_session(places.place(of.code).id)
-        return f"/sessions/{live}" if live else f"/c/{of.code}/sessions"
-    return {
-        "proposing": f"{base}/proposals/new",
-        "talking": f"{base}/proposals",
-        "voting": f"{round_}/vote",
-        "counted": f"{round_}/result",
-        "decided": base,
-        "building": base,
-        "in_use": f"{base}/money",
-        "ended": base,
-    }[station]
+        stands = [phases.describe_community(community, now()) for community in phases.list_casts()]
+    yield from stands

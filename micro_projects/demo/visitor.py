@@ -75,6 +75,11 @@ class Page:
         """The text of the ``h1`` heading."""
         return " ".join("".join(self._reader.heading).split())
 
+    @cached_property
+    def errors(self) -> str:
+        """The text of the page's error messages."""
+        return " ".join(" ".join(self._reader.errors).split())
+
     def form(self, action: str = "", names: frozenset[str] = frozenset()) -> Form:
         """Return the first form whose path ends with `action` and that has all fields `names`.
 
@@ -170,7 +175,7 @@ class Visitor:
             return Page(str(answer.url), answer.status_code, "", answer.content)
         page = Page(str(answer.url), answer.status_code, answer.text)
         if answer.status_code >= 400:
-            raise Stuck(f"{what}: {answer.status_code} {page.heading}: {page.text[:600]}")
+            raise Stuck(f"{what}: {answer.status_code} {page.heading}: {page.errors or page.text[:600]}")
         return page
 
 
@@ -185,6 +190,8 @@ class _Reader(HTMLParser):
         self.links: list[str] = []
         self.texts: list[str] = []
         self.heading: list[str] = []
+        self.errors: list[str] = []
+        self._error_tag = ""
         self._form: Form | None = None
         self._select: tuple[str, bool] | None = None
         self._area: str | None = None
@@ -214,11 +221,15 @@ class _Reader(HTMLParser):
             self.links.append(urljoin(self.url, at["href"]))
         elif tag in ("script", "style"):
             self._silent += 1
+        if at.get("class") in ("errors", "error"):
+            self._error_tag = tag
         self._in_heading = self._in_heading or tag == "h1"
         self._in_main = self._in_main or tag == "main"
 
     def handle_endtag(self, tag: str) -> None:
         """Leave the form, field or section that an end tag closes."""
+        if tag == self._error_tag:
+            self._error_tag = ""
         if tag == "form":
             self._form = None
         elif tag == "select":
@@ -239,6 +250,8 @@ class _Reader(HTMLParser):
             self._form.values[self._area] = (str(before) + data).lstrip("\n")
         if self._silent:
             return
+        if self._error_tag:
+            self.errors.append(data)
         if self._in_main:
             self.texts.append(data)
         if self._in_heading:

@@ -80,6 +80,17 @@ class Year:
     def open_cycle(self) -> None:
         """Demo step: plan the cycle, pass the council's motion, open the cycle and post its rules (C1)."""
         stage = self.stage
+        self.plan_cycle()
+        code = meeting.hold(stage, self.place, lambda text: (14, 1, 1))
+        stage.step("C1", "议事会表决通过启动年度工作", f"/sessions/{code}")
+        page = stage.by("officer").submit(f"{self.base}/open")
+        stage.step("C1", "街道启动年度工作，实施细则公示", page)
+        proposing.see_through(stage, f"{self.code}-C1")
+        stage.step("C2", "名册核对，实施细则公示期满", f"{self.base}")
+
+    def plan_cycle(self) -> None:
+        """Demo step: put the cycle's plan before the council (C1)."""
+        stage = self.stage
         plan = stage.by("moderator").submit(
             f"/c/{self.place}/cycles/new",
             year=str(self.year),
@@ -91,12 +102,6 @@ class Year:
         )
         page = stage.by("moderator").send(plan, confirm="1")
         stage.step("C1", "年度方案提交议事会", page)
-        code = meeting.hold(stage, self.place, lambda text: (14, 1, 1))
-        stage.step("C1", "议事会表决通过启动年度工作", f"/sessions/{code}")
-        page = stage.by("officer").submit(f"{self.base}/open")
-        stage.step("C1", "街道启动年度工作，实施细则公示", page)
-        proposing.see_through(stage, f"{self.code}-C1")
-        stage.step("C2", "名册核对，实施细则公示期满", f"{self.base}")
 
     def propose(self, ideas: tuple[Idea, ...], every: int = 1) -> None:
         """Demo step: submit and second one proposal `every` so many days (P1–P3).

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import shutil
-from collections.abc import Iterator
+import threading
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
 from flask import Flask
 
-from micro_projects.demo import filling
+from micro_projects.demo import filling, moving
 
 
 @pytest.fixture
@@ -30,3 +31,18 @@ def app(tmp_path: Path) -> Iterator[Flask]:
         db.session.remove()
         db.engine.dispose()
     shutil.rmtree(tmp_path / "home")
+
+
+@pytest.fixture
+def finish_skip(app: Flask, caplog: pytest.LogCaptureFixture) -> Callable[..., None]:
+    """A function that waits for the running skip, and checks that no simulated step failed."""
+
+    def wait(*, may_fail: bool = False) -> None:
+        for thread in threading.enumerate():
+            if thread.name.startswith("demo "):
+                thread.join()
+        if not may_fail:
+            assert moving.read_failure(app.extensions["settings"].home) is None
+            assert [record.getMessage() for record in caplog.records if ".demo." in record.name] == []
+
+    return wait

@@ -1,0 +1,141 @@
+"""What has become of the visitor's proposal, and what they can do now."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime
+
+from sqlalchemy import select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.deliberation.discussion.questions.models import Answer, Question
+from micro_projects.demo import phases
+from micro_projects.disclosure.objections.models import Objection
+from micro_projects.execution.project import queries as projects
+from micro_projects.extensions import db
+from micro_projects.kernel.refusal import N_
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal import seconding_queries
+from micro_projects.proposals.proposal.machine import STATES
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.supervision.oversight import queries as oversight
+
+BY_PHASE = {
+    "proposing": N_("您的提案已经提交，接下来由邻居附议、街道初审。"),
+    "proposals_notice": N_("邻居附议了您的提案，街道初审通过，已经列入第一次公开：提议公开。"),
+    "talking": N_("提议公开期满，您的提案进入商议，您的提问会有工作人员答复。"),
+    "council": N_("街道核定了价格，您的提案已经提交议事会。"),
+    "council_notice": N_("街道核定了价格，议事会同意把您的提案交付表决，已经列入第二次公开：商议公开。"),
+    "voting": N_("商议公开期满，您的提案上了选票，居民正在投票。"),
+    "counted": N_("投票结束，您的提案在等议事会确认结果。"),
+    "result_notice": N_("您的提案在表决中入选，已经列入第三次公开：决议公开。"),
+    "decided": N_("街道审定了您的提案，资金已经预留；监督员由其他居民担任，提案人要回避。"),
+    "building": N_("监督员和承接单位都已选定，您的项目开工了。"),
+    "in_use": N_("您的项目通过了验收，使用一段时间后请居民评价。"),
+    "evaluating": N_("监督员到现场巡查过，您的项目已经完工、验收、决算，现在请居民评价。"),
+    "ended": N_("居民评价已经公开，您的项目结项了。"),
+}
+BY_STATE = {
+    "draft": N_("您的提案还是草稿，提交以后才会办理。"),
+    "pooled": N_("您的提案在项目库里等下一批；进入下一阶段时，社区会开启新的一批。"),
+    "screened_out": N_("您的提案没有通过初审，理由写在提案页上。"),
+    "withdrawn": N_("您撤回了这件提案，其他提案照常办理。"),
+    "not_funded": N_("您的提案没有入选：票数不够，或者剩下的资金不够。"),
+}
+DROPPED_OUT = N_("您的提案在这一批不再往下办理，现在的状态是“%(state)s”。")
+TERMINATED = N_("您的项目已经终止，原因写在项目页上。")
+Offer = tuple[str, str]
+"""An untranslated label and a URL."""
+
+
+@dataclass(frozen=True, slots=True)
+class Journey:
+    """The visitor's proposal, with an untranslated sentence about it and the links to offer."""
+
+    proposal: Proposal
+    place: str
+    sentence: str
+    state_label: str
+    offers: list[Offer]
+    can_skip: bool
+
+
+def describe_journey(proposal: Proposal, now: datetime) -> Journey:
+    """Return what to tell a proposal's author."""
+    position = phases.locate_proposal(proposal, now)
+    offers = [*_offer_actions(proposal, position, now), *_offer_answers(proposal)]
+    place, label = position.batch.url_args["place"], STATES[proposal.state]
+    return Journey(proposal, str(place), _choose_sentence(proposal), label, offers, position.phase != "ended")
+
+
+def _choose_sentence(proposal: Proposal) -> str:
+    """Return the sentence that says what last happened to a proposal."""
+    phase = phases.find_phase(proposal)
+    if proposal.state == "approved":
+        return TERMINATED if projects.project(proposal.code).state == "terminated" else BY_PHASE[phase]
+    return BY_STATE.get(proposal.state, DROPPED_OUT if phase == "ended" else BY_PHASE[phase])
+
+
+def _offer_actions(proposal: Proposal, position: phases.Position, now: datetime) -> Iterator[Offer]:
+    """Yield what the author can do in the present phase, the most important first."""
+    phase, followed = position.phase, position.proposal or proposal
+    if proposal.state == "draft":
+        yield N_("写完并提交"), f"/proposals/{proposal.code}/edit"
+    notice = phases.find_notice(followed, phase)
+    if notice and notice.ends_at and now < notice.ends_at:
+        yield N_("看公示，提异议"), position.url
+    if phase == "talking":
+        yield N_("向工作人员提问"), f"/proposals/{followed.code}/discussion"
+    if label := {"council": N_("旁听议事会"), "voting": N_("投一票"), "evaluating": N_("评价这个项目")}.get(
+        phase
+    ):
+        yield label, position.url
+    yield from _offer_neighbours(proposal, position, now)
+    if phase == "building" and (supervised := oversight.supervised_by(proposal.author_id)):
+        yield N_("您是监督员：记一次巡查"), f"/projects/{projects.by_id(max(supervised)).code}/visits/new"
+    if proposal.state == "approved":
+        if phase == "ended":
+            yield N_("看居民怎么评价"), f"/projects/{proposal.code}/evaluation"
+        yield N_("查看工程和付款"), f"/projects/{proposal.code}"
+        if phase in ("in_use", "evaluating"):
+            yield N_("看监督员的巡查"), f"/projects/{proposal.code}/oversight"
+    if proposal.state != "draft" and phases.find_phase(proposal) == "ended":
+        yield N_("再提一个提案"), phases.Position(position.batch, "proposing").url
+
+
+def _offer_neighbours(proposal: Proposal, position: phases.Position, now: datetime) -> Iterator[Offer]:
+    """Yield a neighbour's proposal to support and project to supervise; authors may do neither for their own."""
+    others = [
+        other for other in proposals.of_cycle(position.batch.id) if other.author_id != proposal.author_id
+    ]
+    for other in others:
+        is_open = other.state in ("submitted", "seconded", "screened_in", "deliberating")
+        if is_open and proposal.author_id not in seconding_queries.seconders(other.id):
+            yield N_("附议邻居的提案"), f"/proposals/{other.code}"
+            break
+    for other in others:
+        if (
+            other.state == "approved"
+            and now < oversight.supervision(projects.project(other.code).id).consent_until
+        ):
+            yield N_("报名监督邻居的项目"), f"/projects/{other.code}/supervise"
+            break
+
+
+def _offer_answers(proposal: Proposal) -> Iterator[Offer]:
+    """Until the proposal is approved, yield the answers to its author's latest question and objection."""
+    if proposal.state == "approved":
+        return
+    asked = select(SubjectRow.code).join(Question, Question.proposal_id == SubjectRow.id)
+    asked = asked.join(Answer, Answer.question_id == Question.id).where(
+        Question.author_id == proposal.author_id
+    )
+    if code := db.session.scalar(asked.order_by(Question.id.desc())):
+        yield N_("看提问的答复"), f"/proposals/{code}/discussion"
+    objected = select(Objection.code).where(
+        Objection.person_id == proposal.author_id, Objection.answer.is_not(None)
+    )
+    # Anybody can see these links, so a confidential objection is left out.
+    if code := db.session.scalar(objected.where(~Objection.shielded).order_by(Objection.id.desc())):
+        yield N_("看异议的答复"), f"/objections/{code}"

@@ -1,0 +1,141 @@
+"""Waiting work of the council, from convening to signed minutes, wherever a moderator has left it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import timedelta
+from functools import partial
+
+from micro_projects.cycles import queries as cycles
+from micro_projects.deliberation.council.convening import actions as convening
+from micro_projects.deliberation.council.minutes import actions as minutes_actions
+from micro_projects.deliberation.council.sessions import hall as halls
+from micro_projects.deliberation.council.sessions import queries as sessions
+from micro_projects.deliberation.council.sessions.models import CouncilSession
+from micro_projects.deliberation.council.sessions.rules import is_too_late_to_open
+from micro_projects.demo import meeting
+from micro_projects.demo.skipping.tasks import Community, Task
+from micro_projects.demo.small_ideas import VENUE
+from micro_projects.demo.stage import Stage
+from micro_projects.demo.visitor import Page, Stuck
+from micro_projects.web.formatting import ZONE
+
+LONGEST_WAIT = timedelta(days=14)
+"""A session that is further away is cancelled, so that its items can be heard sooner."""
+MOST_STEPS = 500
+_CHAIR_STEPS = (
+    ("speeches", "/rule"),
+    ("speeches", "/end"),
+    ("speeches", "/withdraw"),
+    ("motions", "/declare"),
+    ("motions", "/pass-over"),
+    ("motions", "/call-off"),
+    ("motions", "/fall"),
+    ("motions", "/call"),
+    ("items", "/open"),
+    ("items", "/put-off"),
+    ("close", ""),
+)
+"""The chair's forms, by start and end of their URL. The first that the page offers is the next step."""
+_CHAIR_FIELDS = {
+    "call": {"form": "open"},
+    "rule": {"ruling": "not_sustained", "reason": "程序没有问题，会议继续。"},
+}
+
+
+def plan_sessions(community: Community) -> Iterator[Task]:
+    """Take each unfinished session a step further."""
+    stage, now = community.stage, community.now
+    unfinished = CouncilSession.state.in_(("convened", "checking_in", "open", "minutes_drafted"))
+    for session in community.list_rows(CouncilSession, unfinished):
+        code = session.code
+        if session.state == "minutes_drafted":
+            yield from _plan_minutes(community, session)
+        elif session.state == "open":
+            yield Task(code, partial(_chair_session, stage, code))
+        elif session.starts_at > now + LONGEST_WAIT:
+            yield community.plan_form(
+                code, "moderator", f"/sessions/{code}", "/cancel", reason="提前另行召开。"
+            )
+        elif session.starts_at <= now and not is_too_late_to_open(now, session.starts_at):
+            yield Task(code, partial(_open_session, stage, code))
+
+
+def plan_convening(community: Community) -> Iterator[Task]:
+    """Convene the council if a motion is on no agenda."""
+    if any(
+        motion.is_ready_by(community.now)
+        for motion in convening.due_motions(community.place_id, community.now)
+    ):
+        place = community.stage.cast.code
+        day = community.now.astimezone(ZONE) + timedelta(
+            days=cycles.pack_of(community.place_id).convene_days + 1
+        )
+        yield community.plan_form(
+            place, "moderator", f"/c/{place}/sessions/new", starts_at=f"{day:%Y-%m-%d}T09:00", venue=VENUE
+        )
+
+
+def _check_in(stage: Stage, code: str) -> Page:
+    """Check in every absent member, and return the chair's page."""
+    moderator, url = stage.by("moderator"), f"/sessions/{code}"
+    page = moderator.get(f"{url}/chair")
+    if action := meeting.first(page, f"{url}/begin", ""):
+        page = moderator.send(page, action)
+    if action := meeting.first(page, f"{url}/attendance", ""):
+        page = moderator.send(page, action, member=page.form(action).choices["member"], channel="in_person")
+    return page
+
+
+def _open_session(stage: Stage, code: str) -> None:
+    """Check the members in and open the session."""
+    stage.by("moderator").send(_check_in(stage, code), f"/sessions/{code}/open")
+
+
+def _chair_session(stage: Stage, code: str) -> None:
+    """Decide the rest of the agenda and close the session."""
+    moderator, url, page = stage.by("moderator"), f"/sessions/{code}", _check_in(stage, code)
+    for _ in range(MOST_STEPS):
+        if votes := _choose_votes(stage, code):
+            page = moderator.send(page, "/votes", member=votes[0], choice=votes[1])
+            continue
+        offered = (meeting.first(page, f"{url}/{start}", end) for start, end in _CHAIR_STEPS)
+        action = next(filter(None, offered), None)
+        if action is None:
+            stage.step("P8", "议事会逐项表决", url)
+            return
+        page = moderator.send(page, action, None, **_CHAIR_FIELDS.get(action.rpartition("/")[2], {}))
+    raise Stuck(f"{url}: the agenda does not end")
+
+
+def _choose_votes(stage: Stage, code: str) -> tuple[list[str], str] | None:
+    """Return the members whose votes the chair can record now, and their choice."""
+    with stage.app.app_context():
+        hall = halls.load_session_state(sessions.session(code))
+        motion = hall.voting
+        if motion is None or motion.form == "secret":
+            return None
+        called = filter(None, [hall.turn(motion)]) if motion.form == "roll_call" else hall.voters(motion)
+        tokens = [
+            member.token
+            for member in called
+            if member.person_id not in hall.voted(motion) and hall.here[member.person_id].channel != "online"
+        ]
+        choice = "no" if hall.item_of(motion).purpose == "project.terminate" else "yes"
+    return (tokens, choice) if tokens else None
+
+
+def _plan_minutes(community: Community, session: CouncilSession) -> Iterator[Task]:
+    """Draw the signers and collect their signatures."""
+    code, minutes = session.code, minutes_actions.minutes_of(session)
+    url, corrections = f"/sessions/{code}/minutes", sessions.suggestions(session.id)
+    lines = [line for line in sessions.sign_lines(session.id) if line.round == minutes.round]
+    if any(correction.row.state == "open" for correction in corrections):
+        return  # the scheduler finalises disputed minutes, with a reservation
+    if minutes.lot_id is None and len(lines) == 1:
+        yield community.plan_form(code, "moderator", url, "/lot")
+    elif len(lines) > 1:
+        text_hash = minutes_actions.hash_of(minutes_actions.text_of(minutes, corrections))
+        signed = {line.person_id for line in lines if line.text_hash == text_hash}
+        for person_id in sorted({line.person_id for line in lines} - signed):
+            yield community.plan_form(code, community.get_login(person_id), url, "/sign")

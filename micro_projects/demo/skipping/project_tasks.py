@@ -1,0 +1,201 @@
+"""Waiting work on projects, from drawing supervisors to the evaluation."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+from functools import partial
+
+from sqlalchemy import select
+
+from micro_projects.demo import executing, watching
+from micro_projects.demo.executing import Work
+from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
+from micro_projects.execution.payments import conditions as payment_conditions
+from micro_projects.execution.procurement import queries as procurement
+from micro_projects.execution.project import award_queries, parties
+from micro_projects.execution.project import queries as projects
+from micro_projects.execution.project.models import Project
+from micro_projects.extensions import db
+from micro_projects.kernel.money import Money
+from micro_projects.supervision.evaluations import queries as evaluations
+from micro_projects.supervision.oversight import queries as oversight
+from micro_projects.supervision.oversight.findings.models import Finding
+from micro_projects.supervision.oversight.rules import SEATS
+from micro_projects.supervision.oversight.visits.models import Inspection
+from micro_projects.web.formatting import ZONE
+
+MILESTONE_TIME = timedelta(days=5)
+RATINGS = 12
+FINDING_ANSWER = "已到现场核实，当天整改完毕。（演示系统自动答复）"
+_UNDER_CONTRACT = ("executing", "acceptance", "rectifying", "accepted", "settling")
+
+
+def _load_work(community: Community, project: Project) -> Work:
+    """Return the record that the delivery steps need. The visitor is never among its supervisors."""
+    work = Work(project.code, project.title, project.approved)
+    serving = oversight.serving(project.id) - community.visitor_ids
+    work.supervisors = [community.get_login(person_id) for person_id in sorted(serving)]
+    if award := award_queries.award(project.id):
+        work.contractor = community.get_login(award_queries.firm_person(award.contractor_id))
+        work.contract = award.amount
+    return work
+
+
+def plan_supervisors(community: Community) -> Iterator[Task]:
+    """Fill the supervisors' seats. Only as many residents apply as are needed, so a visitor who applies is drawn."""
+    for project in community.list_rows(
+        Project, Project.state.in_(("funded", "procuring", "contracted", *_UNDER_CONTRACT))
+    ):
+        code, call = project.code, oversight.supervision(project.id)
+        if community.now < call.consent_until:
+            if (lacking := SEATS - oversight.consents(project.id)) > 0:
+                url = f"/projects/{code}/supervise"
+                yield Task(
+                    code, partial(community.invite_residents, lacking, url, "/supervise", declared="y")
+                )
+        elif call.lot_due_at is not None:
+            yield Task(
+                code,
+                partial(executing.prepare_draw, community.stage, code, community.now + timedelta(hours=12)),
+            )
+
+
+def plan_procurement(community: Community) -> Iterator[Task]:
+    """Take each project a step towards the start of work."""
+    stage = community.stage
+    for project in community.list_rows(Project, Project.state.in_(("funded", "procuring", "contracted"))):
+        code, work, invitation = (
+            project.code,
+            _load_work(community, project),
+            award_queries.procurement(project.id),
+        )
+        if not work.supervisors:
+            continue
+        if contract := projects.contract(project.id):
+            if contract.starts_on <= community.now.astimezone(ZONE).date():
+                yield community.plan_form(code, "worker1", f"/projects/{code}/start")
+        elif invitation is None or invitation.void_at:
+            yield Task(code, partial(executing.collect_bids, stage, [work]))
+        elif invitation.opened_at is None:
+            if invitation.opens_at <= community.now:
+                yield Task(code, partial(executing.award, stage, work))
+        elif not work.contract:
+            yield Task(code, partial(executing.choose_bidder, stage, work))
+        elif procurement.award_let_go(project.id):
+            yield Task(code, partial(executing.sign_contract, stage, work, project.id))
+
+
+def plan_building(community: Community) -> Iterator[Task]:
+    """Visit each site, and take its next milestone a step further."""
+    stage = community.stage
+    for project in community.list_rows(Project, Project.state == "executing"):
+        code, work, contract = project.code, _load_work(community, project), projects.contract(project.id)
+        if contract is None or not work.supervisors:
+            continue
+        visitors = set(
+            db.session.scalars(select(Inspection.by_id).where(Inspection.project_id == project.id))
+        )
+        milestone = next((row for row in projects.milestones(contract.id) if row.state != "verified"), None)
+        if visitors <= community.visitor_ids:
+            yield Task(code, partial(watching.visit, stage, work))
+        elif milestone is None:
+            yield Task(code, partial(executing.request_acceptance, stage, work))
+        elif milestone.state == "inspected":
+            yield Task(code, partial(executing.verify_milestone, stage, work, milestone.number))
+        elif milestone.state == "delivered":
+            yield Task(code, partial(executing.inspect_milestone, stage, work, milestone.number))
+        elif community.now >= project.state_since + MILESTONE_TIME * milestone.number:
+            yield Task(code, partial(executing.deliver_milestone, stage, work, milestone.number))
+
+
+def plan_acceptance(community: Community) -> Iterator[Task]:
+    """Have finished work inspected, rectified and accepted."""
+    stage = community.stage
+    for project in community.list_rows(Project, Project.state.in_(("acceptance", "rectifying"))):
+        code, work, acceptance = project.code, _load_work(community, project), projects.acceptance(project.id)
+        if acceptance is None or not work.supervisors:
+            continue
+        if project.state == "rectifying":
+            for item in projects.check_items(acceptance.id):
+                url = f"/projects/{code}/acceptance/items/{item.number}"
+                if item.state == "failed":
+                    yield Task(code, partial(executing.rectify_item, stage, work, url))
+                elif item.state == "answered":
+                    yield community.plan_form(
+                        code, work.supervisors[0], f"{url}/again", passed="yes", text="复查合格。"
+                    )
+        elif acceptance.cosigned_at is None:
+            yield Task(code, partial(executing.inspect_items, stage, work, fault=False))
+        else:
+            yield Task(code, partial(executing.confirm_acceptance, stage, work))
+            yield Task(code, partial(watching.report, stage, [work]))
+
+
+def plan_payments(community: Community) -> Iterator[Task]:
+    """Request, verify and release one payment of each project at a time, and then settle its account."""
+    for project in community.list_rows(Project, Project.state.in_(_UNDER_CONTRACT)):
+        code, payments = project.code, projects.payments(project.id)
+        pending = next((payment for payment in payments if payment.state in ("requested", "verified")), None)
+        if parties.holds(project):
+            continue
+        if project.purchase:
+            if project.state == "settling":
+                yield community.plan_form(code, "finance", f"/projects/{code}/purchase/settle", "/settle")
+        elif pending:
+            login, action = (
+                ("worker2", "/verify") if pending.state == "requested" else ("finance", "/release")
+            )
+            yield community.plan_form(code, login, f"/projects/{code}/payments/{pending.number}", action)
+        elif claim := _find_claim(project, community.now):
+            work, invoice = _load_work(community, project), f"9{project.id:05d}{len(payments):02d}"
+            yield Task(code, partial(executing.request_payment, community.stage, work, *claim, invoice))
+        elif project.state == "settling":
+            yield Task(code, partial(executing.settle, community.stage, [_load_work(community, project)]))
+
+
+def _find_claim(project: Project, now: datetime) -> tuple[str, Money] | None:
+    """Return the purpose and amount of the next payment that the contractor can request."""
+    contract = projects.contract(project.id)
+    if contract is None:
+        return None
+    if advance := payment_conditions.advance_left(contract):
+        return "advance", advance
+    milestones = projects.milestones(contract.id)
+    # The last part waits for the acceptance, which fixes the late penalty.
+    for milestone in milestones if project.state in ("accepted", "settling") else milestones[:-1]:
+        if (
+            milestone.state == "verified"
+            and (amount := payment_conditions.payable_now(project, milestone, now)).fen > 0
+        ):
+            return f"milestone:{milestone.number}", amount
+    return None
+
+
+def plan_findings(community: Community) -> Iterator[Task]:
+    """Answer findings as each office that owes an answer. Reviewing it is left to whoever raised the finding."""
+    for finding in community.list_rows(Finding, Finding.state == "raised"):
+        role = finding.awaiting.split()[0]
+        login = role if role in ("officer", "moderator", "finance", "district") else "worker1"
+        if role == "contractor":
+            login = _load_work(community, projects.by_id(finding.about_id)).contractor
+        yield community.plan_form(
+            finding.code, login, f"/findings/{finding.code}", "/answer", text=FINDING_ANSWER
+        )
+
+
+def plan_ratings(community: Community) -> Iterator[Task]:
+    """Collect the answers that each evaluation lacks, on the drawn residents' paper questionnaires."""
+    for project in community.list_rows(Project, Project.state == "evaluating"):
+        evaluation = evaluations.newest(project.id)
+        if evaluation is None or not evaluation.closes_at - LAST_DAYS <= community.now < evaluation.closes_at:
+            continue
+        silent = evaluations.silent(evaluation.id)
+        answered = len(evaluations.lines(evaluation.id)) - len(silent)
+        slips = [line.asked.slip for line in silent if line.person_id not in community.visitor_ids]
+        url = f"/projects/{project.code}/evaluation/enter"
+        for number, slip in zip(range(answered, RATINGS), slips, strict=False):
+            solved, satisfaction = ("yes", "5") if number else ("no", "3")
+            yield community.plan_form(
+                project.code, "worker2", url, "/enter", who=slip, solved=solved, satisfaction=satisfaction
+            )

@@ -1,0 +1,206 @@
+"""Waiting work on proposals, from opening a batch for them to their approval."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from sqlalchemy import exists, select
+
+from micro_projects.community.journal.models import SubjectRow
+from micro_projects.community.people.models import RollEntry
+from micro_projects.cycles import queries as cycles
+from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.deliberation.discussion.questions import queries as questions
+from micro_projects.deliberation.discussion.questions.models import Answer, Question
+from micro_projects.demo import deliberating, funding, proposing, resolving
+from micro_projects.demo.ideas import Idea
+from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
+from micro_projects.demo.stage import Stage
+from micro_projects.demo.stations import KNOWN
+from micro_projects.demo.year import FIT, Year
+from micro_projects.extensions import db
+from micro_projects.proposals import late, told_queries
+from micro_projects.proposals.conditions import queries as conditions
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.proposals.proposal.models import Proposal
+from micro_projects.voting import hookspecs as voting_hooks
+from micro_projects.voting.rounds.models import RollMark, Round
+from micro_projects.web.formatting import ZONE
+
+USUAL_PRICE, LOWEST_PRICE = 30_000, 1_000
+"""In yuan: the price of a proposal without an estimate, and the least that staff assess."""
+KIND_WORDS = {
+    "service": ("课", "培训", "讲座", "活动", "义诊", "服务", "class", "course", "service", "party"),
+    "goods": ("买", "购", "添置", "buy", "purchase"),
+}
+"""Words in a title that suggest its category. Anything else counts as works."""
+ANSWER = "已到现场了解，您问的事会写进实施方案，开工前在公告栏说明。（演示系统自动答复）"
+OVER_CAP = "估算超过了单个项目的金额上限，请缩小范围后再提。"
+BALLOTS = 20
+"""Enough for the minimum turnout, and for the anonymous ballots to be published."""
+
+
+def plan_batches(community: Community) -> Iterator[Task]:
+    """Open a batch that the council has agreed, or a new one if the visitor's proposal waits in the pool."""
+    place, batches = community.stage.cast.code, cycles.of_place(community.place_id)
+    for batch in batches:
+        if batch.state == "moved":
+            yield community.plan_form(batch.code, "officer", f"/c/{place}/{batch.slug}/open")
+    waiting = community.list_rows(
+        Proposal, Proposal.state == "pooled", Proposal.author_id.in_(community.visitor_ids)
+    )
+    if not waiting or any(
+        batch.state in ("planned", "moved") or not late.over(batch, community.now) for batch in batches
+    ):
+        return
+    latest = next(batch for batch in batches if batch.state != "dropped")
+    if cycles.is_year_over(latest, community.now):
+        year = max(latest.year + 1, community.now.astimezone(ZONE).year)
+        yield Task(place, Year(community.stage, year).plan_cycle)
+    else:
+        yield community.plan_form(place, "moderator", f"/c/{place}/{latest.year}/batches/new", "/batches/new")
+
+
+def plan_support(community: Community) -> Iterator[Task]:
+    """Find the supporters that each submitted proposal lacks."""
+    for proposal in community.list_rows(Proposal, Proposal.state == "submitted"):
+        lacking = proposals.cycle_of(proposal).pack.seconders - proposal.seconds
+        yield Task(
+            proposal.code,
+            partial(community.invite_residents, lacking, f"/proposals/{proposal.code}", "/second"),
+        )
+
+
+def plan_screening(community: Community) -> Iterator[Task]:
+    """Screen proposals, filling in a missing category or estimate. Only one that exceeds every cap fails."""
+    for proposal in community.list_rows(Proposal, Proposal.state == "seconded"):
+        pack, idea = proposals.cycle_of(proposal).pack, _assess(proposal)
+        fields = {"reason": FIT}
+        if not proposal.kind:
+            fields["kind"] = idea.kind
+        if not proposal.estimate:
+            fields["estimate"] = str(idea.price)
+        elif proposal.estimate > pack.cap(idea.kind):
+            fields |= {"ground": "form", "reason": OVER_CAP}
+        elif pack.is_small(proposal.estimate):
+            fields["price"] = str(idea.price)
+        yield Task(proposal.code, partial(proposing.screen, community.stage, proposal.code, **fields))
+
+
+def _assess(proposal: Proposal) -> Idea:
+    """Return the category and price that simulated staff give a proposal."""
+    pack, title = proposals.cycle_of(proposal).pack, proposal.title
+    known = KNOWN.get(title)
+    if known and known.price and (known.kind, known.estimate * 100) == (proposal.kind, proposal.estimate.fen):
+        return known
+    suggested = [kind for kind, words in KIND_WORDS.items() if any(word in title.lower() for word in words)]
+    fitting = (kind for kind in (*suggested, "works", *KIND_WORDS) if proposal.estimate <= pack.cap(kind))
+    kind = proposal.kind or next(fitting, "works")
+    wanted = max(proposal.estimate.fen // 100, LOWEST_PRICE) if proposal.estimate else USUAL_PRICE
+    price = min(wanted, pack.cap(kind).fen // 100)
+    return Idea(title, "", "", "", "", kind, price, price)
+
+
+def plan_answers(community: Community) -> Iterator[Task]:
+    """Answer open questions, except those that the visitor owes as an author."""
+    query = select(Question).join(SubjectRow, SubjectRow.id == Question.proposal_id)
+    query = query.where(
+        SubjectRow.place_id == community.place_id, ~exists().where(Answer.question_id == Question.id)
+    )
+    for question in db.session.scalars(query):
+        proposal = proposals.by_id(question.proposal_id)
+        is_visitors = question.to_role == "author" and proposal.author_id in community.visitor_ids
+        if not is_visitors and not questions.is_hidden(question.id):
+            login = "worker1" if question.to_role in ("worker", "author") else question.to_role
+            yield community.plan_form(
+                proposal.code, login, f"/questions/{question.token}/answer", text=ANSWER
+            )
+
+
+def plan_opinions(community: Community) -> Iterator[Task]:
+    """Give the professional opinions that the current text of each proposal lacks."""
+    for proposal in community.list_rows(Proposal, Proposal.state.in_(("deliberating", "advanced"))):
+        code, given = proposal.code, opinions.of(proposal)
+        if given.assessed is None and proposal.state == "deliberating":
+            idea = _assess(proposal)
+            yield Task(code, partial(deliberating.opine, community.stage, code, idea.price, idea.counted))
+        elif "legality" not in given.of:
+            yield community.plan_form(
+                code, "officer", f"/proposals/{code}/opinion/legality", favourable="yes"
+            )
+
+
+def plan_top_ups(community: Community) -> Iterator[Task]:
+    """Have the district add what the visitor's proposal needs, if earlier batches have used the year's budget."""
+    own = community.list_rows(
+        Proposal, Proposal.state == "advanced", Proposal.author_id.in_(community.visitor_ids)
+    )
+    for proposal in own[-1:]:
+        batch = proposals.cycle_of(proposal)
+        lacking = (opinions.price(proposal.id) or proposal.estimate) - voting_hooks.get_round_budget(batch.id)
+        if lacking.fen > 0:
+            base = "/c/{place}/{year}".format(**batch.url_args)
+            document = f"青财预〔{batch.year}〕{community.now:%j%H}号"
+            reason = "本年度资金已经安排完，追加本批所需。"
+            yield Task(
+                proposal.code,
+                partial(funding.top_up, community.stage, base, lacking.plain(), document, reason),
+            )
+
+
+def plan_conditions(community: Community) -> Iterator[Task]:
+    """Record the ballot conditions of proposals that the council has advanced."""
+    for proposal in community.list_rows(Proposal, Proposal.state == "advanced"):
+        if set(conditions.unmet(proposal)) - {"legality"}:
+            yield Task(proposal.code, partial(deliberating.meet_conditions, community.stage, proposal.code))
+
+
+def plan_ballots(community: Community) -> Iterator[Task]:
+    """Cast the ballots that a closing round lacks. The visitor's proposals get the most votes."""
+    closing = Round.state == "open", Round.form == "approval", Round.closes_at <= community.now + LAST_DAYS
+    for round_ in community.list_rows(Round, *closing):
+        marks = select(RollEntry.person_id).join(RollMark, RollMark.entry_id == RollEntry.id)
+        voted = set(db.session.scalars(marks.where(RollMark.round_id == round_.id)))
+        logins = {community.get_login(person_id) for person_id in voted}
+        voters = [login for login in community.residents if login not in logins][
+            : max(BALLOTS - len(voted), 0)
+        ]
+        listed = community.list_rows(
+            Proposal,
+            Proposal.state == "on_ballot",
+            Proposal.simplified == round_.simplified,
+            SubjectRow.cycle_id == round_.cycle_id,
+        )
+        own = [proposal.code for proposal in reversed(listed) if proposal.author_id in community.visitor_ids]
+        ranked = own + [proposal.code for proposal in listed if proposal.code not in own]
+        ballots = {
+            login: _mark_ballot(number, ranked, len(own))[: round_.most]
+            for number, login in enumerate(voters)
+        }
+        if ballots:
+            yield Task(round_.code, partial(_cast_ballots, community.stage, round_.code, ballots))
+
+
+def _mark_ballot(number: int, ranked: list[str], own_count: int) -> list[str]:
+    """Return a voter's choices. Besides the visitor's proposals one more wins, which they can supervise."""
+    intervals = (rank + 1 if rank <= max(own_count, 1) else BALLOTS // 3 for rank in range(len(ranked)))
+    return [
+        code
+        for rank, (code, interval) in enumerate(zip(ranked, intervals, strict=True))
+        if (number + rank) % interval == 0
+    ]
+
+
+def _cast_ballots(stage: Stage, code: str, ballots: dict[str, list[str]]) -> None:
+    """Cast each resident's ballot."""
+    for login, choices in ballots.items():
+        resolving.cast(stage, code, login, choices)
+    stage.step("P11", f"{len(ballots)} 人投票", f"/rounds/{code}")
+
+
+def plan_approvals(community: Community) -> Iterator[Task]:
+    """Approve the winners whose notice has taken effect."""
+    for proposal in community.list_rows(Proposal, Proposal.state == "selected"):
+        if told_queries.let_go(proposal.id):
+            yield Task(proposal.code, partial(resolving.approve, community.stage, proposal.code, proposal.id))
