@@ -150,12 +150,12 @@ def _enter_as_resident(casts: list[casting.Cast]) -> Any:
         _find_home(resident)
         or casting.find_cast(url)
         or next((cast for cast in casts if phases.list_own_proposals(cast, None)), None)
-        or (casts[0] if url else min(casts, key=lambda cast: _describe(cast).station != "voting"))
+        or (casts[0] if url else min(casts, key=lambda cast: not phases.find_ballot_url(cast)))
     )
     if not url:
         own = phases.find_own_proposal(cast, resident.person_id if resident else None)
-        url = url_for("proposals.proposal", code=own.code) if own else _describe(cast).url
-    return _sign_in(resident.login if resident else cast.login(casting.VISITOR), url)
+        url = url_for("proposals.proposal", code=own.code) if own else phases.find_ballot_url(cast)
+    return _sign_in(resident.login if resident else cast.login(casting.VISITOR), url or _describe(cast).url)
 
 
 def _recall_resident() -> Account | None:

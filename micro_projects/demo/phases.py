@@ -103,6 +103,12 @@ def find_round(proposal: Proposal) -> Round | None:
     return held[-1] if held and held[-1].state != "void" else None
 
 
+def find_ballot_url(cast: Cast) -> str:
+    """Return the URL of a ballot that is open in the community, or an empty string."""
+    codes = (round_.code for round_ in rounds.in_states("open") if round_.code.startswith(cast.code))
+    return next((f"/rounds/{code}/vote" for code in codes), "")
+
+
 def find_phase(proposal: Proposal) -> str:
     """Return a proposal's phase; ``ended`` if nobody but its author can take it further."""
     state = proposal.state

@@ -33,7 +33,7 @@ def test_one_click_for_each_role_and_a_ballot_in_english(app):
         client.headers["Accept-Language"] = "en"
         client.cookies.set("lang", "en")
         ballot = visitor.get(page.path).text
-    assert "A railing along the river path" in ballot
+    assert any(len(text) > 20 and text in ballot for text in english.load_translations().values())
     assert re.findall("[\u4e00-\u9fff]+", ballot) == []
 
 

@@ -36,7 +36,6 @@ KIND_WORDS = {
 }
 """Words in a title that suggest its category. Anything else counts as works."""
 ANSWER = "已到现场了解，您问的事会写进实施方案，开工前在公告栏说明。（演示系统自动答复）"
-OVER_CAP = "估算超过了单个项目的金额上限，请缩小范围后再提。"
 BALLOTS = 20
 """Enough for the minimum turnout, and for the anonymous ballots to be published."""
 
@@ -73,7 +72,7 @@ def plan_support(community: Community) -> Iterator[Task]:
 
 
 def plan_screening(community: Community) -> Iterator[Task]:
-    """Screen proposals, filling in a missing category or estimate. Only one that exceeds every cap fails."""
+    """Pass proposals at screening, filling in a missing category or estimate."""
     for proposal in community.list_rows(Proposal, Proposal.state == "seconded"):
         pack, idea = proposals.cycle_of(proposal).pack, _assess(proposal)
         fields = {"reason": FIT}
@@ -81,8 +80,6 @@ def plan_screening(community: Community) -> Iterator[Task]:
             fields["kind"] = idea.kind
         if not proposal.estimate:
             fields["estimate"] = str(idea.price)
-        elif proposal.estimate > pack.cap(idea.kind):
-            fields |= {"ground": "form", "reason": OVER_CAP}
         elif pack.is_small(proposal.estimate):
             fields["price"] = str(idea.price)
         yield Task(proposal.code, partial(proposing.screen, community.stage, proposal.code, **fields))

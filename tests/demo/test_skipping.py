@@ -1,0 +1,152 @@
+"""Skipping copes with what a visitor has done, and "Resident" keeps who they are."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+
+import pytest
+from flask import Flask
+
+from micro_projects.community.people import queries as people
+from micro_projects.community.people.actions import hash_password
+from micro_projects.deliberation.discussion.opinions import queries as opinions
+from micro_projects.demo import moving, positions
+from micro_projects.demo.browsing import browser
+from micro_projects.demo.visitor import Page, Visitor
+from micro_projects.execution.project import queries as projects
+from micro_projects.kernel.money import Money
+from micro_projects.ops import doctor
+from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.web.transactions import begin_write
+
+pytestmark = pytest.mark.slow
+Skip = Callable[..., Page]
+
+
+@pytest.fixture
+def visitor(app: Flask) -> Iterator[Visitor]:
+    with browser(app) as client:
+        yield Visitor(client)
+
+
+@pytest.fixture
+def skip(visitor: Visitor, finish_skip: Callable[..., None]) -> Skip:
+    """A function that skips a community and returns the page on which the skip ends."""
+
+    def press(place: str, *, may_fail: bool = False) -> Page:
+        progress = visitor.submit("/demo", f"/demo/{place}/next")
+        finish_skip(may_fail=may_fail)
+        return visitor.get(progress.url)
+
+    return press
+
+
+def get_stand(app: Flask, place: str) -> positions.Stand:
+    return next(stand for stand in positions.stands(app.extensions["settings"].home) if stand.place == place)
+
+
+def propose(visitor: Visitor, url: str, title: str, button: str = "send", **fields: str) -> str:
+    """Fill in the proposal form, and return the proposal's code."""
+    fields |= {"title": title, "problem": "很不方便。", "wish": title, "location": "东门", button: "1"}
+    page = visitor.submit(url, "", None, **fields)
+    if page.path.endswith("/submit"):  # a similar proposal is shown first
+        page = visitor.send(page, "/submit")
+    return page.path.split("/")[2]
+
+
+def test_resident_keeps_the_destination_and_the_identity(app: Flask, visitor: Visitor) -> None:
+    url = get_stand(app, "FT-LH").url
+    assert visitor.get(url).path == "/sign-in"
+    assert visitor.submit(url, "/demo/enter", demo_role="resident").path == url
+    draft = f"/proposals/{propose(visitor, url, '修鱼池', 'save')}/edit"
+    assert "还是草稿" in visitor.get("/demo").text
+
+    assert visitor.submit("/c/FT-GY", "/demo/enter", demo_role="resident").path == "/c/FT-GY"
+    assert "修鱼池" in visitor.get(draft).html
+    report = visitor.submit("/", "/demo/enter", demo_role="auditor")
+    assert "修鱼池" not in visitor.get("/demo").html
+    assert "修鱼池" in visitor.send(report, "/demo/enter", demo_role="resident").html
+
+
+def test_unusual_proposals_in_the_pool_get_a_batch_a_category_and_a_price(
+    app: Flask, visitor: Visitor, skip: Skip
+) -> None:
+    visitor.submit("/demo", "/demo/FT-ZY/try")
+    url = "/c/FT-ZY/2026/proposals/new"
+    visitor.submit(f"/proposals/{propose(visitor, url, '修凉亭')}/withdraw", "/withdraw")
+    propose(visitor, url, "修围墙", "save")
+    expected = {
+        propose(visitor, url, "买扫帚", estimate="0.01"): ("goods", Money(1_000_00)),
+        propose(visitor, url, "书法课", estimate="30万"): (
+            "works",
+            Money(300_000_00),
+        ),  # over the services' cap
+        propose(visitor, url, "书法课", kind="service"): ("service", Money(30_000_00)),
+    }
+    for sentence in ("第一次公开", "进入商议", "第二次公开", "上了选票"):
+        page = skip("FT-ZY")
+        assert page.path.startswith("/proposals/FT-ZY-2026B2-")
+        assert sentence in page.html
+    for pool_code, assessment in expected.items():
+        code = visitor.get(f"/proposals/{pool_code}").path.rpartition("/")[2]
+        with app.app_context():
+            proposal = proposals.by_code(code)
+            assert (proposal.kind, opinions.price(proposal.id)) == assessment
+
+
+def test_a_session_that_the_visitor_left_in_a_roll_call_is_finished(
+    app: Flask, visitor: Visitor, skip: Skip
+) -> None:
+    page = visitor.submit("/", "/demo/enter", demo_role="moderator")
+    page = visitor.send(visitor.send(page, "/votes", choice="others"), "/declare")
+    page = visitor.send(visitor.send(page, "/items/4/put-off"), "/items/2/open")
+    visitor.send(page, "/call", form="roll_call")
+
+    assert "梅林社区进入了下一阶段" in skip("FT-ML").text
+    with app.app_context():
+        assert {proposals.by_code(f"FT-ML-2026-00{number}").state for number in range(1, 5)} == {"advanced"}
+
+
+def test_a_supervising_visitor_who_holds_a_payment_and_falls_silent_does_not_stop_the_project(
+    app: Flask, visitor: Visitor, skip: Skip
+) -> None:
+    code = "FT-GY-2026-001"
+    ballot = visitor.submit("/demo", "/demo/FT-GY/try")
+    visitor.send(visitor.send(ballot, "/vote", choices=[code]), "/ballot")
+    skip("FT-GY")
+    skip("FT-GY")
+    with app.app_context():
+        code = proposals.of_cycle(proposals.cycle_of(proposals.by_code(code)).id, ["approved"])[0].code
+    visitor.submit(f"/projects/{code}/supervise", "/supervise", declared="y")
+    skip("FT-GY")
+    assert get_stand(app, "FT-GY").station == "building"
+    finding = visitor.submit(f"/findings/new/project/{code}", severity="serious", text="没有围挡。", hold="y")
+    skip("FT-GY")
+
+    assert "演示系统自动答复" in visitor.get(finding.path).text
+    with app.app_context():
+        assert projects.project(code).state == "evaluating"
+        assert [str(problem) for problem in doctor.examine(app)] == []
+
+
+def test_a_failed_skip_says_why_blocks_no_other_community_and_can_be_resumed(app: Flask, skip: Skip) -> None:
+    def set_password(password: str) -> None:
+        with app.app_context(), begin_write():
+            account = people.account("ml-moderator")
+            assert account is not None
+            account.password_hash = hash_password(password)
+
+    set_password("changed by a visitor")
+    text = skip("FT-ML", may_fail=True).text
+    assert "梅林社区有一步没有办成" in text
+    assert "密码" in text
+    assert "竹园社区进入了下一阶段" in skip("FT-ZY", may_fail=True).text
+    set_password(app.extensions["settings"].demo_password)
+    assert "梅林社区进入了下一阶段：正在公示商议结果" in skip("FT-ML", may_fail=True).text
+
+
+def test_a_skip_that_the_server_interrupted_is_reported(app: Flask, visitor: Visitor) -> None:
+    home = app.extensions["settings"].home
+    (home / moving.PROGRESS).touch()
+    moving.forget(home)
+    assert "程序就停止了" in visitor.get("/demo").text
