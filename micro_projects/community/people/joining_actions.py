@@ -18,6 +18,7 @@ from micro_projects.community.people.alike import bare
 from micro_projects.community.people.models import Account, Person, PersonSecret, RollEntry
 from micro_projects.community.people.own_data.rules import CONTACTS
 from micro_projects.community.people.roll import clues
+from micro_projects.db.copying import copy_columns
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require, require_found
@@ -199,7 +200,7 @@ def _hand_over(kept: int, double: int) -> None:
         if row.kind not in there and old is not None:
             clear = vault.open(old, row.kind, row.ciphertext) if row.ciphertext else None
             sealed = vault.seal(key, row.kind, clear) if clear is not None else None
-            db.session.add(
-                PersonSecret(person_id=kept, kind=row.kind, ciphertext=sealed, blind_index=row.blind_index)
-            )
+            secret = PersonSecret(person_id=kept, ciphertext=sealed)
+            copy_columns(row, secret, exclude=("person_id", "ciphertext"))
+            db.session.add(secret)
     db.session.execute(delete(PersonSecret).where(own, PersonSecret.kind.in_(MOVED)))

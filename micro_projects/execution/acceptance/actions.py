@@ -8,6 +8,7 @@ from datetime import date, datetime
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
+from micro_projects.db.copying import copy_columns
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import queries as objections
@@ -44,6 +45,11 @@ SERVICE_ACCEPTED = N_(
 )
 REQUESTED = N_("项目%(code)s“%(title)s”申请验收。")
 SEE_DECISION = N_("见异议的处理决定。")
+_NOT_REPEATED = (
+    "number because requested_at failed_at cosigned_by cosigned_at confirmed_by confirmed_at "
+    "maintainer signed_by signed_on in_use_on"
+).split()
+"""A repeated acceptance keeps the contractor's request, but is inspected and handed over afresh."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +84,10 @@ def request_acceptance(
     require(unverified == 0 or project.purchase, refusals.ACCEPTANCE_EARLY, open=unverified)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     apply_transition(project, MACHINE, "request_acceptance", by=by, at=now)
-    acceptance = _begin(project, by.id, text, (before_file_id, after_file_id), now)
+    acceptance = Acceptance(
+        because="", text=text, requested_by=by.id, before_file_id=before_file_id, after_file_id=after_file_id
+    )
+    _add_acceptance(project, acceptance, now)
     if project.paperwork == "service":
         acceptance.participants_asked, acceptance.participants_satisfied = validate_feedback(
             contract, feedback
@@ -91,32 +100,12 @@ def request_acceptance(
     return acceptance
 
 
-def _begin(
-    project: Project,
-    by_id: int,
-    text: str,
-    photos: tuple[int | None, int | None],
-    now: datetime,
-    because: str = "",
-) -> Acceptance:
-    """Create and return the project's next acceptance inspection round.
-
-    `photos` are the before and after file ids; `because` is the outcome of the upheld objection that forced a
-    repeat.
-    """
-    acceptance = Acceptance(
-        project_id=project.id,
-        number=queries.next_number(Acceptance, project.id),
-        because=because,
-        text=text,
-        requested_by=by_id,
-        requested_at=now,
-        before_file_id=photos[0],
-        after_file_id=photos[1],
-    )
+def _add_acceptance(project: Project, acceptance: Acceptance, now: datetime) -> None:
+    """Store a new acceptance as the project's next one."""
+    acceptance.project_id, acceptance.requested_at = project.id, now
+    acceptance.number = queries.next_number(Acceptance, project.id)
     db.session.add(acceptance)
     db.session.flush()
-    return acceptance
 
 
 def _draw_up_list(project: Project, acceptance: Acceptance, now: datetime) -> None:
@@ -243,10 +232,9 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
     project.in_use_on = None  # `retention_until` stays set: it shows that an acceptance was overturned.
     for what in ("reply_account", "answer_account", "decide_account"):
         waiting.complete_task(project, what, now)
-    photos = (last.before_file_id, last.after_file_id)
-    again = _begin(project, last.requested_by, last.text, photos, now, outcome)
-    again.participants_asked = last.participants_asked
-    again.participants_satisfied = last.participants_satisfied
+    again = Acceptance(because=outcome)
+    copy_columns(last, again, exclude=_NOT_REPEATED)
+    _add_acceptance(project, again, now)
     if outcome == "substance":
         words = objections.upheld_answer(notice.id, project.id, outcome) or SEE_DECISION
         checking.fault_of_objection(by, project, again, words, now)

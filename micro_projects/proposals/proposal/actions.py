@@ -14,6 +14,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.cycles import rules as cycle_rules
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.pack import KINDS
+from micro_projects.db.copying import copy_columns
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.disclosure.notices.actions import require_gate
 from micro_projects.extensions import db
@@ -220,6 +221,13 @@ def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
     notifications.send([proposal.author_id], told, proposal, now)
 
 
+_NOT_CARRIED = (
+    "state state_since entered_by number pool_number version title kind estimate seconds simplified "
+    "submitted_at similar_shown_at merged_into_id carried_from_id"
+).split()
+"""The columns that record a proposal's progress in one cycle, or that follow from its text."""
+
+
 def carry(
     by: Actor, old: Proposal, cycle: Cycle, now: datetime, *, photos: Sequence[tuple[Prepared, str]] = ()
 ) -> Proposal:
@@ -237,8 +245,7 @@ def carry(
     require(words.estimate <= cap, rules.CARRIED_OVER_CAP, estimate=words.estimate, cap=cap)
     proposal = new_row(by, cycle, old.author_id, words, now)
     proposal.carried_from_id, proposal.similar_shown_at = old.id, now
-    proposal.organisation, proposal.survey_answers = old.organisation, old.survey_answers
-    proposal.copied_from_id = old.copied_from_id
+    copy_columns(old, proposal, exclude=_NOT_CARRIED)
     _number(proposal, cycle, now)
     add_version(proposal, words, old.author_id, now)
     transition_proposal(

@@ -168,6 +168,15 @@ def test_an_upheld_objection_repeats_the_acceptance_before_anything_is_paid(work
     )
     db.session.rollback()
     assert works.project.state == "acceptance"
+    first, repeated = db.session.execute(text("SELECT * FROM acceptance ORDER BY number")).mappings()
+    assert repeated["participants_asked"] > 0
+    changed = {
+        name: repeated[name]
+        for name in first.keys() - {"id", "requested_at"}
+        if repeated[name] != first[name]
+    }
+    cleared = "cosigned_by cosigned_at confirmed_by confirmed_at maintainer signed_by signed_on in_use_on"
+    assert changed == {"number": 2, "because": "procedure", **dict.fromkeys(cleared.split())}
     assert "公示期满后才能报销" in forms.open("finance", "/payments/1").text
     forms.cosign()
     forms.submit("officer", "/acceptance/accept")
