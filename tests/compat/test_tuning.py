@@ -60,7 +60,7 @@ def test_job_takes_the_positions_of_the_release_that_its_path_belongs_to():
 def test_html_helpers_escape_their_values():
     assert (
         load("web.forms").attributes(class_='a"<', required=True, hidden=False)
-        == 'class="a&quot;&lt;" required'
+        == 'class="a&#34;&lt;" required'
     )
     assert [load("web.templating").as_text(value) for value in ("<", 5, None)] == ["&lt;", "5", "None"]
 

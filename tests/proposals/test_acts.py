@@ -369,9 +369,11 @@ def test_a_deferred_one_is_carried_with_its_seconds(story: Story) -> None:
     cycle = _open_next(story)
     refused("not_author", lambda now: actions.carry(story.as_("resident02"), proposal, cycle, now))
     with begin_write() as now:
+        proposal.organisation, proposal.survey_answers = "长者协会", 40
         made = actions.carry(story.as_("resident01"), proposal, cycle, now)
     assert (made.code, made.state, made.seconds) == ("FT-LH-2027-001", "seconded", 5)
     assert made.carried_from_id == proposal.id
+    assert (made.organisation, made.survey_answers) == ("长者协会", 40)
     assert queries.text_hash(made.id, 1) == queries.text_hash(proposal.id, 1)
     refused("already_carried", lambda now: actions.carry(story.as_("resident01"), proposal, cycle, now))
 
