@@ -38,7 +38,7 @@ def packs(paths: Sequence[str]) -> dict[int, Pack]:
 
 
 def projects(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[flag_rules.Project]:
-    """Return the project data that audit flags examine for the areas under `paths`, newest first, in one query."""
+    """Return the project data that red flags examine for the areas under `paths`, newest first, in one query."""
     return with_contracts(paths, by_cycle)[0]
 
 
@@ -50,7 +50,7 @@ def channels(paths: Sequence[str]) -> dict[str, dict[str, int]]:
 def last_minute(
     paths: Sequence[str], now: datetime, windows: Sequence[Window] | None = None
 ) -> list[LastMinute]:
-    """Return the counts of last-minute steps that audit flags examine, for the areas under `paths`."""
+    """Return the counts of last-minute steps that red flags examine, for the areas under `paths`."""
     return counts(paths, cycles(paths)[1] if windows is None else windows)[1]
 
 
@@ -74,7 +74,7 @@ SOLVED = 60
 
 
 def found(paths: Sequence[str], now: datetime) -> list[Flag]:
-    """Return all audit flags for the areas under `paths`, those about money paid out first."""
+    """Return all red flags for the areas under `paths`, those about money paid out first."""
     return looked(paths, now).flags
 
 
