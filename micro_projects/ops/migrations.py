@@ -12,6 +12,7 @@ from alembic.autogenerate import api, render_python_code
 from alembic.config import Config
 from alembic.migration import MigrationContext
 from alembic.operations import ops
+from jinja2 import Template
 from sqlalchemy import event, inspect
 from sqlalchemy.engine import Connection, Engine
 from sqlalchemy.exc import OperationalError
@@ -133,38 +134,43 @@ def write(connection: Connection, slug: str) -> Path:
     script = api.produce_migrations(context, Base.metadata)
     present = triggers_in(connection)
     changed = _changed(connection)
-    remade = _remade(script.upgrade_ops) | _remade(script.downgrade_ops)
+    assert script.upgrade_ops is not None
+    assert script.downgrade_ops is not None
+    remade = _find_recreated_tables(script.upgrade_ops)
     changed += [t for t in TRIGGERS.values() if t.name in present and t not in changed and _speaks(t, remade)]
     new = [trigger for name, trigger in TRIGGERS.items() if name not in present]
     folder = FOLDER / "versions"
     before = sorted(p.stem for p in folder.glob("[0-9]*.py"))
     number = f"{len(before) + 1:04d}"
-    assert script.upgrade_ops is not None
-    assert script.downgrade_ops is not None
-    path = folder / f"{number}_{slug}.py"
-    path.write_text(
-        _TEMPLATE.format(
-            slug=slug.replace("_", " "),
-            revision=number,
-            before=repr(before[-1][:4]) if before else "None",
-            guards=_guards(new, changed),
-            later=_later(script.upgrade_ops),
-            upgrade=_code(script.upgrade_ops, context),
-            downgrade=_code(script.downgrade_ops, context),
-        ),
-        encoding="utf-8",
+    circular_keys = _render_circular_keys(script.upgrade_ops)
+    source = Template(_TEMPLATE, trim_blocks=True).render(
+        title=slug.replace("_", " ").capitalize(),
+        revision=number,
+        before=f'"{before[-1][:4]}"' if before else "None",
+        triggers=_guards(new, changed) if new or changed else "",
+        circular_keys=circular_keys,
+        upgrade=_render_operations(script.upgrade_ops, remade, context),
+        downgrade=_render_operations(script.downgrade_ops, remade, context),
     )
+    path = folder / f"{number}_{slug}.py"
+    path.write_text(source, encoding="utf-8")
     return path
 
 
-def _remade(operations: ops.UpgradeOps | ops.DowngradeOps | None) -> set[str]:
-    """Return the tables that SQLite must recreate: those with any change other than a new column or an index."""
-    in_place = (ops.AddColumnOp, ops.CreateIndexOp, ops.DropIndexOp)
+def _find_recreated_tables(operations: ops.UpgradeOps) -> set[str]:
+    """Return the tables that SQLite must recreate to apply or revert the operations."""
     return {
         table.table_name
-        for table in (operations.ops if operations else ())
-        if isinstance(table, ops.ModifyTableOps) and not all(isinstance(one, in_place) for one in table.ops)
+        for table in operations.ops
+        if isinstance(table, ops.ModifyTableOps) and not all(map(_works_in_place, table.ops))
     }
+
+
+def _works_in_place(operation: ops.MigrateOperation) -> bool:
+    """Return whether SQLite can apply and revert an operation without recreating its table."""
+    if isinstance(operation, ops.AddColumnOp):
+        return bool(operation.column.nullable) and operation.column.server_default is None
+    return isinstance(operation, ops.CreateIndexOp | ops.DropIndexOp)
 
 
 def _speaks(trigger: Trigger, remade: set[str]) -> bool:
@@ -172,16 +178,25 @@ def _speaks(trigger: Trigger, remade: set[str]) -> bool:
     return any(re.search(rf"\b{table}\b", statement) for table in remade for statement in trigger.sqlite)
 
 
-def _code(operations: ops.UpgradeOps | ops.DowngradeOps, context: MigrationContext) -> str:
-    """Render Alembic operations as Python source."""
-    return render_python_code(
-        operations, render_as_batch=True, migration_context=context, render_item=_render
-    )
+def _render_operations(
+    operations: ops.OpContainer, recreated: set[str], context: MigrationContext
+) -> list[str]:
+    """Render Alembic operations as indented source lines, in batch mode only for the `recreated` tables."""
+    lines = []
+    for operation in operations.ops:
+        source = render_python_code(
+            ops.UpgradeOps([operation]),
+            render_as_batch=isinstance(operation, ops.ModifyTableOps) and operation.table_name in recreated,
+            migration_context=context,
+            render_item=_render,
+        )
+        lines += [line for line in source.splitlines() if not line.lstrip().startswith("# ###")]
+    return lines
 
 
-def _later(operations: ops.UpgradeOps) -> str:
-    """Render the `LATER` list of circular foreign keys, which PostgreSQL gets after all tables exist."""
-    lines = [
+def _render_circular_keys(operations: ops.UpgradeOps) -> list[str]:
+    """Render the circular foreign keys of new tables, which PostgreSQL gets after all tables exist."""
+    return [
         f"    ({constraint.name!r}, {table.table_name!r}, {constraint.referred_table.name!r},"
         f" {[c.name for c in constraint.columns]!r}, {[e.column.name for e in constraint.elements]!r}),"
         for table in operations.ops
@@ -189,7 +204,6 @@ def _later(operations: ops.UpgradeOps) -> str:
         for constraint in Base.metadata.tables[table.table_name].foreign_key_constraints
         if constraint.use_alter
     ]
-    return "LATER: list[tuple[str, str, str, list[str], list[str]]] = [\n" + "\n".join(lines) + "\n]"
 
 
 def _guards(new: list[Trigger], changed: list[Trigger]) -> str:
@@ -243,56 +257,82 @@ _OPTIONS = {
     "target_metadata": Base.metadata,
 }
 
-_TEMPLATE = '''"""{slug}."""
+_TEMPLATE = '''"""{{ title }}."""
 
 from __future__ import annotations
 
 import sqlalchemy as sa
 from alembic import op
 
-revision = "{revision}"
-down_revision = {before}
+revision = "{{ revision }}"
+down_revision = {{ before }}
 branch_labels = None
 depends_on = None
+{% if triggers %}
 
-{guards}
-{later}
+# GUARDS creates the new (GUARDED) and changed (REPLACED) triggers; BEFORE restores the changed ones.
+{{ triggers }}
+{% endif %}
+{% if circular_keys %}
+
+CIRCULAR_KEYS = [
+{% for line in circular_keys %}
+{{ line }}
+{% endfor %}
+]
+{% endif %}
 
 
 def upgrade() -> None:
-    """To this revision."""
-    drop(REPLACED)
-    {upgrade}
+    """Apply this migration."""
+{% if triggers %}
+    drop_triggers(REPLACED)
+{% endif %}
+{% for line in upgrade %}
+{{ line }}
+{% endfor %}
+{% if circular_keys %}
     if op.get_context().dialect.name != "sqlite":
-        for name, table, referred, columns, keys in LATER:
+        for name, table, referred, columns, keys in CIRCULAR_KEYS:
             op.create_foreign_key(name, table, referred, columns, keys)
-    make(GUARDS)
+{% endif %}
+{% if triggers %}
+    create_triggers(GUARDS)
+{% endif %}
 
 
 def downgrade() -> None:
-    """Back from it."""
-    drop(GUARDED + REPLACED)
+    """Revert this migration."""
+{% if triggers %}
+    drop_triggers(GUARDED + REPLACED)
+{% endif %}
+{% if circular_keys %}
     if op.get_context().dialect.name != "sqlite":
-        for name, table, *_ in LATER:
+        for name, table, *_ in CIRCULAR_KEYS:
             op.drop_constraint(name, table, type_="foreignkey")
-    {downgrade}
-    make(BEFORE)
+{% endif %}
+{% for line in downgrade %}
+{{ line }}
+{% endfor %}
+{% if triggers %}
+    create_triggers(BEFORE)
 
 
-def make(guards: dict[str, list[str]]) -> None:
-    """Guards, in the wording of the dialect."""
-    for statement in guards[op.get_context().dialect.name]:
+def create_triggers(statements: dict[str, list[str]]) -> None:
+    """Create triggers with the statements for the current database."""
+    for statement in statements[op.get_context().dialect.name]:
         op.execute(sa.text(statement.replace(":", "\\\\:")))
 
 
-def drop(guards: list[tuple[str, str]]) -> None:
-    """Guards by name and table."""
-    for name, table in reversed(guards):
+def drop_triggers(triggers: list[tuple[str, str]]) -> None:
+    """Drop the triggers given as (name, table)."""
+    for name, table in reversed(triggers):
         if op.get_context().dialect.name == "sqlite":
-            op.execute(f"DROP TRIGGER {{name}}")
+            op.execute(f"DROP TRIGGER {name}")
         else:
-            op.execute(f"DROP TRIGGER {{name}} ON {{table}}")
-            op.execute(f"DROP FUNCTION {{name}}()")
+            op.execute(f"DROP TRIGGER {name} ON {table}")
+            op.execute(f"DROP FUNCTION {name}()")
+{% endif %}
 '''
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 
 import pytest
@@ -111,6 +112,32 @@ def test_a_written_migration_that_drops_a_column_goes_up_and_back(engine, tmp_pa
         migrations.write(connection, "drop_remark")
     assert up_to("head", engine, migrations.upgrade) == (False, guards)
     assert up_to("-1", engine, migrations.downgrade) == (True, guards)
+
+
+@pytest.mark.parametrize("new_trigger", [False, True])
+def test_a_new_nullable_column_is_added_without_recreating_triggers(
+    engine, tmp_path, monkeypatch, new_trigger
+):
+    shutil.copytree(migrations.FOLDER, tmp_path / "migrations", ignore=shutil.ignore_patterns("__pycache__"))
+    monkeypatch.setattr(migrations, "FOLDER", tmp_path / "migrations")
+    with engine.begin() as connection:
+        connection.exec_driver_sql("ALTER TABLE round DROP COLUMN void_ground")
+        if new_trigger:
+            drop = "TRIGGER {}" if engine.dialect.name == "sqlite" else "FUNCTION {}() CASCADE"
+            connection.exec_driver_sql(f"DROP {drop.format('journal_no_delete')}")
+        triggers = migrations.triggers_in(connection)
+        source = migrations.write(connection, "add_void_ground").read_text()
+    assert source.count("CREATE TRIGGER") == 2 * new_trigger  # one for each database
+    if not new_trigger:
+        assert re.findall(r"op\.(\w+)", source) == ["add_column", "drop_column"]
+
+    migrations.upgrade(engine)
+    with engine.connect() as connection:
+        assert migrations.differences(connection) == []
+    migrations.downgrade(engine, "-1")
+    with engine.connect() as connection:
+        assert "void_ground" not in {column["name"] for column in inspect(connection).get_columns("round")}
+        assert migrations.triggers_in(connection) == triggers
 
 
 def up_to(revision, engine, go):
