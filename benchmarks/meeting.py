@@ -19,6 +19,8 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
+from checkouts import prepare_interpreter
+
 PLAYS = "--plays"
 ROUNDS = 3
 WARM_UP = 1
@@ -256,7 +258,7 @@ class Release:
         self.seconds: defaultdict[str, list[float]] = defaultdict(list)
         self.fingers: dict[str, tuple[int, int]] = {}
         self.process = subprocess.Popen(
-            [sys.executable, Path(__file__).resolve(), PLAYS],
+            [prepare_interpreter(folder, "test"), Path(__file__).resolve(), PLAYS],
             cwd=folder,
             env=os.environ | {"PYTHONPATH": paths},
             stdin=subprocess.PIPE,

@@ -13,6 +13,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from checkouts import prepare_interpreter
+
 from machine import progress, show, table
 from micro_projects.demo import snapshot
 
@@ -50,7 +52,13 @@ def start_timer(checkout: Path, archive: Path) -> Iterator[Timer]:
             "MICRO_PROJECTS_BASE_URL": "http://127.0.0.1",
             "PYTHONPATH": os.pathsep.join(map(str, (checkout, checkout / "tests"))),
         }
-        command = [sys.executable, "-P", str(HERE / "page_timer.py"), now.isoformat(), *LOGINS]
+        command = [
+            prepare_interpreter(checkout, "run"),
+            "-P",
+            str(HERE / "page_timer.py"),
+            now.isoformat(),
+            *LOGINS,
+        ]
         with subprocess.Popen(
             command, cwd=checkout, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
         ) as timer:

@@ -23,6 +23,7 @@ from time import perf_counter, strftime
 ROOT = Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "benchmarks"
 PARTS = (
+    "checkouts",
     "copying",
     "filled",
     "founded",
@@ -65,10 +66,10 @@ PLAYED = (
 """Patterns of the seeded data that `tests/support` caches in a run's folder."""
 
 
-def main(wanted: list[str]) -> None:
+def main(wanted: list[str]) -> int:
     """Run the chosen benchmarks and update their sections of the output file.
 
-    A failure is recorded and the run continues.
+    A crash is recorded and the run continues. Returns the exit code: 1 after a crash, 2 for an unknown name.
     """
     sys.path[:0] = map(str, (FOLDER, ROOT / "tests"))
     from machine import describe
@@ -80,6 +81,14 @@ def main(wanted: list[str]) -> None:
     numbers = tuple(word for word in wanted if word.isdigit())
     usual = [name for name in names if name not in BY_NAME and WHOLE not in known.get(name, "")]
     chosen = [name for name in names if name in wanted] if wanted else usual
+    unknown = [word for word in wanted if word not in (*names, *numbers)]
+    if unknown or not chosen:
+        print(
+            f"Unknown benchmark: {' '.join(unknown or wanted)}. Choose from: {', '.join(names)}.",
+            file=sys.stderr,
+        )
+        return 2
+    crashed: list[str] = []
     lanes = () if wanted or (os.cpu_count() or 1) < len(LANES) else LANES
 
     def in_turn(some: Iterable[str], played: Path, how: str = "") -> None:
@@ -87,7 +96,9 @@ def main(wanted: list[str]) -> None:
         played.mkdir(exist_ok=True)
         for name in some:
             given = numbers if wanted else SHORTER.get(name, ())
-            section = _section(FOLDER / f"{name}.py", played, given)
+            section, exit_code = _section(FOLDER / f"{name}.py", played, given)
+            if exit_code:
+                crashed.append(name)
             below = f"*{' '.join((f'{name}.py', *given))}, {strftime('%Y-%m-%d')}{how}: {describe()}*"
             known[name] = "\n\n".join([*section, below])
 
@@ -98,10 +109,13 @@ def main(wanted: list[str]) -> None:
         with ThreadPoolExecutor(len(LANES)) as pool:
             list(pool.map(partial(in_turn, how=", beside another benchmark"), lanes, folders))
         in_turn([name for name in chosen if not any(name in lane for lane in lanes)], folders[0])
-    print(f"\nAll of it: {(perf_counter() - began) / 60:.1f} minutes.")
+    print(f"\nTotal: {(perf_counter() - began) / 60:.1f} minutes.")
     parts = ["# Benchmark output", "Written by `make bench`. The summary is [results.md](results.md)."]
     parts += [known[name] for name in names if name in known]
     results.write_text("\n\n".join(parts) + "\n", encoding="utf-8")
+    if crashed:
+        print(f"Crashed: {', '.join(crashed)}. The errors are above.", file=sys.stderr)
+    return 1 if crashed else 0
 
 
 def _known(text: str) -> dict[str, str]:
@@ -110,8 +124,8 @@ def _known(text: str) -> dict[str, str]:
     return {found[1]: one for one in sections if (found := re.search(r"^\*(\w+)\.py\b", one, re.MULTILINE))}
 
 
-def _section(path: Path, played: Path, given: tuple[str, ...]) -> list[str]:
-    """Run one benchmark in a subprocess and return its Markdown heading and output."""
+def _section(path: Path, played: Path, given: tuple[str, ...]) -> tuple[list[str], int]:
+    """Run one benchmark in a subprocess; return its Markdown heading and output, and its exit code."""
     told = ast.get_docstring(ast.parse(path.read_text(encoding="utf-8"))) or path.stem
     print(f"{path.stem} …", flush=True)
     paths = os.pathsep.join(map(str, (ROOT, FOLDER, ROOT / "tests")))
@@ -124,9 +138,9 @@ def _section(path: Path, played: Path, given: tuple[str, ...]) -> list[str]:
         text=True,
         check=False,
     )
-    said = run.stdout + (f"\nIt broke: exit {run.returncode}." if run.returncode else "")
+    said = run.stdout + (f"\nCrashed with exit code {run.returncode}." if run.returncode else "")
     print(f"\n== {path.stem}, {perf_counter() - began:.0f} s\n{said}", flush=True)
-    return [f"## {told.splitlines()[0]}", said.strip()]
+    return [f"## {told.splitlines()[0]}", said.strip()], run.returncode
 
 
 def one(played: Path, path: str) -> None:
@@ -166,4 +180,4 @@ if __name__ == "__main__":
         sys.argv[:] = sys.argv[3:]
         one(played, sys.argv[0])
     else:
-        main(sys.argv[1:])
+        sys.exit(main(sys.argv[1:]))
