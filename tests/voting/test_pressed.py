@@ -43,7 +43,7 @@ def test_the_district_is_asked_for_a_second_void_only(voting: Story, as_) -> Non
     assert (refused.status, refused.form("/void").values["reason"].strip()) == (422, "请问13800000051。")
     member.submit(ROUND, "/void", ground="channel", reason="网站整个下午打不开。")
     page = district.get(ROUND)
-    assert "网站整个下午打不开。 等待议事会表决。" in page.text
+    assert "网站整个下午打不开。等待议事会表决。" in page.text
     assert "同意交议事会表决" not in page.text
     assert "作废动议" not in district.get("/desk").text
     with begin_write() as now:

@@ -26,6 +26,7 @@ from micro_projects.deliberation.council.speaking import actions as speaking_act
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
+from support.html_layout import compact_html
 from support.live import seen_is_kept
 from support.statements import counted
 
@@ -169,7 +170,7 @@ def test_pages_and_polls_show_the_same(council: Council, waiting: Waiting) -> No
         with counted() as asked:
             whole = client.get(AT + page).get_data(as_text=True)
         assert len(asked) <= 4, asked
-        assert poll(client, view=view).json["html"] in whole
+        assert compact_html(poll(client, view=view).json["html"]) in whole
         assert '<noscript><meta http-equiv="refresh"' in whole
 
 

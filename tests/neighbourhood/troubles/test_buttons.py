@@ -41,7 +41,7 @@ def test_it_is_sorted_helped_with_and_sent_up(here: Neighbourhood, visits: Visit
     stale = visits.opens("worker1", at)
     page = visits.presses("worker1", at, "/sort", **{"sort-duty": "FT-D1"})
     assert page.heading == "路灯不亮（第2网格）"
-    assert "分清了是哪一类事 社区工作者" in page.text  # who sorted it, not whose it is now
+    assert "分清了是哪一类事社区工作者" in page.text  # who sorted it, not whose it is now
     late = visits.presses("worker1", stale, "/return", 403, **{"back-text": "不是我们的灯"})
     assert "不由您办理" in late.text
     assert "不是我们的灯" in late.text
