@@ -88,7 +88,8 @@ def never_made(folder: Path) -> set[str]:
     from micro_projects.kernel.disclosure import disclosure_kinds
     from micro_projects.registry import modules
 
-    made = set((folder / "kinds-made").read_text().split())
+    record = folder / "kinds-made"
+    made = set(record.read_text().split() if record.exists() else ())
     listed = {kind.code for module in modules("disclosures") for kind in module.KINDS}
     assert listed >= {kind.code for kind in disclosure_kinds}
     return listed - made

@@ -54,7 +54,8 @@ def never_done(folder: Path) -> set[str]:
     from micro_projects.supervision.audits.acts.words import WORDS
 
     every = {f"the act {act}" for act in WORDS} | {f"the form {name}" for name in _forms(folder / "forms")}
-    return every - set((folder / "done").read_text().splitlines())
+    record = folder / "done"
+    return every - set(record.read_text().splitlines() if record.exists() else ())
 
 
 def _forms(home: Path) -> set[str]:
