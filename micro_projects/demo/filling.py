@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from flask import Flask
-from sqlalchemy import Engine, inspect, select, update
+from sqlalchemy import Engine, func, inspect, select, update
 
 from micro_projects.app import TICK_MARK
+from micro_projects.community.letters.models import Letter
 from micro_projects.community.people.actions import hash_password
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.vault import Vault
@@ -28,6 +29,8 @@ if TYPE_CHECKING:
 
 BEGUN = "demo_begun"
 """Marker file present while the demo is being filled, so an interrupted fill restarts instead of being served."""
+MAX_UNREAD = 3
+MAX_UNREAD_AGE = timedelta(days=7)
 
 
 def is_broken_off(home: Path) -> bool:
@@ -111,7 +114,7 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
 
     The demo's own clock continues from that time; with a fixed clock, the rest of the day is simulated.
     """
-    from micro_projects.demo import district  # slow to import
+    from micro_projects.demo import district, showcase  # slow to import
     from micro_projects.demo.stage import Stage
 
     settings, present = app.extensions["settings"], app.extensions["clock"]
@@ -121,7 +124,7 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
     app.extensions["clock"] = clock
     stage = Stage(app, clock, lambda: browser(app), settings.demo_password, say)
     try:
-        district.play(stage, now)
+        showcase.play_district(stage, now)
         if isinstance(present, KeptClock):
             present.set(clock.at)
         else:
@@ -129,9 +132,20 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
     finally:
         stage.close()
         app.extensions["clock"] = present
+    with app.app_context(), begin_write():
+        _mark_old_notifications_read(clock.at)
     moving.write_stands(app)
     mark.unlink()
     return clock.at
+
+
+def _mark_old_notifications_read(now: datetime) -> None:
+    """Leave each person only their latest few notifications unread; simulated users never open their inbox."""
+    position = func.row_number().over(partition_by=Letter.person_id, order_by=Letter.id.desc())
+    ranked = select(Letter.id, position.label("position")).subquery()
+    is_old = Letter.id.in_(select(ranked.c.id).where(ranked.c.position > MAX_UNREAD))
+    unread = update(Letter).where(Letter.read_at.is_(None))
+    db.session.execute(unread.where(is_old | (Letter.at < now - MAX_UNREAD_AGE)).values(read_at=now))
 
 
 def _begin(settings: Settings) -> Path:

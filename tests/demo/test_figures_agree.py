@@ -89,11 +89,11 @@ def test_the_page_of_a_year_explains_the_sums_that_differ(app):
 def test_a_grant_is_flagged_until_a_bank_statement_shows_it(app):
     client = app.test_client()
     for page in ("money", "money/statement"):
-        unconfirmed = read_text(client, f"/c/FT-LH/2026/{page}")
+        unconfirmed = read_text(client, f"/c/FT-ZY/2026/{page}")
         assert "年初拨款¥350,000.00是按实施细则记的账" in unconfirmed
         assert "到账" not in unconfirmed
         assert "按实施细则记的账" not in read_text(client, f"{YEAR}/{page}")
-    assert client.get("/c/FT-LH/2026/money/statement.pdf").status_code == 200
+    assert client.get("/c/FT-ZY/2026/money/statement.pdf").status_code == 200
 
 
 def test_late_milestones_and_posted_notices_are_counted_alike(app):
@@ -114,5 +114,5 @@ def test_late_milestones_and_posted_notices_are_counted_alike(app):
 
 def test_the_link_to_finished_projects_opens_a_year_that_has_some(app):
     client = app.test_client()
-    (url,) = re.findall(r'href="([^"]+)">现在没有在办的，看办过的', client.get("/c/FT-LH").text)
-    assert "三号楼前坡道加装扶手和防滑条" in read_text(client, url)
+    (url,) = re.findall(r'href="([^"]+)">现在没有在办的，看办过的', client.get("/c/FT-ML").text)
+    assert "长者茶话会" in read_text(client, url)

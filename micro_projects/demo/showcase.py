@@ -1,0 +1,140 @@
+"""The demo's first page: Lianhua delivers one batch, votes on a second and collects proposals for a third."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+from functools import partial
+
+from micro_projects.demo import (
+    deliberating,
+    district,
+    executing,
+    funding,
+    listing,
+    meeting,
+    neighbours,
+    notice_stops,
+    proposing,
+    resolving,
+    side_by_side,
+    viewpoints,
+)
+from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN, ZHUYUAN, Cast
+from micro_projects.demo.ideas import THIS_YEAR
+from micro_projects.demo.showcase_ideas import IN_DELIVERY, ON_BALLOT
+from micro_projects.demo.stage import Stage
+from micro_projects.demo.year import FIT, Year
+from micro_projects.web.formatting import ZONE
+
+FIRST_BATCH_AGE, SECOND_BATCH_AGE, THIRD_BATCH_AGE = (timedelta(days=days) for days in (133, 70, 33))
+SESSION_TOPIC = "暑假期间活动室怎么开放"
+
+
+def play_district(stage: Stage, present: datetime) -> None:
+    """Create the demo district and simulate it up to `present`.
+
+    Batches belong to one calendar year. Where the three would straddle New Year, Lianhua has only one.
+    """
+    if district.morning(present - FIRST_BATCH_AGE).year != present.astimezone(ZONE).year:
+        district.play(stage, present)
+        return
+    district.play_last_year(stage, present)
+    stories: list[tuple[Cast, timedelta, side_by_side.Story]] = [
+        (LIANHUA, FIRST_BATCH_AGE, partial(_deliver_first_batch, present=present)),
+        (LIANHUA, SECOND_BATCH_AGE, partial(_vote_on_second_batch, present=present)),
+        (LIANHUA, THIRD_BATCH_AGE, partial(_collect_third_batch, present=present)),
+        (MEILIN, district.BEGAN[MEILIN], district._sitting),
+        (GUIYUAN, district.BEGAN[GUIYUAN], district._voting),
+        (ZHUYUAN, district.BEGAN[ZHUYUAN], district._give_notice),
+    ]
+    side_by_side.play(stage, [(cast, district.morning(present - age), story) for cast, age, story in stories])
+
+
+def _deliver_first_batch(stage: Stage, present: datetime) -> None:
+    """Leave two projects under contract, and the award of a third on public notice."""
+    batch = Year(stage, present.astimezone(ZONE).year)
+    batch.open_cycle()
+    reason = "今年分三批办理，区里追加资金。"
+    funding.top_up(stage, batch.base, "150000", f"青财预〔{batch.year}〕3号", reason)
+    batch.propose(IN_DELIVERY)
+    *punctual, delayed = batch.codes
+    _screen_proposals(stage, punctual)
+    stage.pass_days(17)  # past the screening deadline: the exception in the auditor's report
+    _screen_proposals(stage, [delayed])
+    _prepare_ballot(batch)
+    batch.decide()
+
+    *started, work = (executing.known(stage, code) for code in batch.codes)
+    executing.draw_supervisors(stage, [*started, work])
+    executing.procure(stage, started)
+    executing.contract(stage, started)
+    executing.invite(stage, [work])
+    _wait_for_last_working_day(stage, present)
+    executing.award(stage, work)
+    notice_stops.post(stage, f"{delayed}-E1")
+
+
+def _vote_on_second_batch(stage: Stage, present: datetime) -> None:
+    """Leave a vote open, with some ballots cast."""
+    batch = _open_next_batch(stage, cut_off=present - timedelta(days=45))
+    batch.propose(ON_BALLOT)
+    _screen_proposals(stage, list(batch.codes))
+    _prepare_ballot(batch)
+    round_code, choices = f"{batch.code}-R1", list(batch.codes)
+    stage.until(lambda: resolving.state_of(stage, round_code) == "open", 60, f"round {round_code} opens")
+    for number, login in enumerate(resolving.VOTERS[: district.VOTED]):
+        resolving.cast(stage, round_code, login, [choices[number % len(choices)]])
+
+
+def _collect_third_batch(stage: Stage, present: datetime) -> None:
+    """Leave a batch collecting proposals, with a conversation, a service request and a convened session."""
+    listing.publish(stage)
+    batch = _open_next_batch(stage, cut_off=present + timedelta(days=7))
+    batch.propose(THIS_YEAR, every=3)
+    _screen_proposals(stage, list(batch.codes)[:2])
+    viewpoints.converse(stage, days=30)
+    neighbours.wonder(stage)
+    _wait_for_last_working_day(stage, present)
+    stage.by("moderator").submit(
+        f"/c/{batch.place}/sessions/new",
+        starts_at=f"{(present + timedelta(days=4)).astimezone(ZONE):%Y-%m-%d}T15:00",
+        venue="社区党群服务中心二楼议事厅",
+        topics=SESSION_TOPIC,
+    )
+
+
+def _open_next_batch(stage: Stage, cut_off: datetime) -> Year:
+    """Open the year's next batch, complete the notice of its rules and return its script."""
+    batch = Year(stage, stage.clock.at.astimezone(ZONE).year)
+    page = stage.by("moderator").submit(
+        f"{batch.base}/batches/new", cut_off=f"{cut_off.astimezone(ZONE):%Y-%m-%d}"
+    )
+    stage.step("C1", "沿用规则开启下一批", page)
+    batch.base, batch.code = page.path, f"{batch.place}-{page.path.rpartition('/')[2]}"
+    proposing.see_through(stage, f"{batch.code}-C1")
+    return batch
+
+
+def _screen_proposals(stage: Stage, codes: Sequence[str]) -> None:
+    """Pass each proposal at screening."""
+    for code in codes:
+        proposing.screen(stage, code, reason=FIT)
+
+
+def _prepare_ballot(batch: Year) -> None:
+    """Take the screened proposals through two notices, the council and the ballot conditions (P5–P10)."""
+    stage = batch.stage
+    proposing.see_through(stage, f"{batch.code}-D1")
+    stage.until(lambda: bool(batch.in_state("deliberating")), 30, "deliberation begins")
+    for code, idea in batch.codes.items():
+        deliberating.opine(stage, code, idea.price, idea.counted)
+    meeting.hold(stage, batch.place, lambda text: (13, 2, 1))
+    proposing.see_through(stage, f"{batch.code}-D2")
+    for code in batch.codes:
+        deliberating.meet_conditions(stage, code)
+
+
+def _wait_for_last_working_day(stage: Stage, present: datetime) -> None:
+    """Advance to the last weekday morning that is at least two days before `present`, unless it has passed."""
+    stage.go(max(stage.clock.at, district.morning(present - timedelta(days=2))))
