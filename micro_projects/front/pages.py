@@ -112,9 +112,6 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
     return {
         "first": first,
         "own": own,
-        "vote_day": first.dates[RESOLVE]
-        if first and 0 <= first.standing.at < RESOLVE and not first.by_council
-        else "",
         "open_now": _at_home(who, first, here, rounds, now) if first and not next_door else None,
         "lines": [line for line in lines if line is not first][:SHOWN_IN_FULL],
         "others": [line for line in lines if line is not first][SHOWN_IN_FULL:],

@@ -59,6 +59,12 @@ class Progress:
         """The URL of the cycle's page."""
         return link("front.cycle", place=self.place.code, year=self.cycle.slug)
 
+    @property
+    def step_url(self) -> str:
+        """The URL of the current step's proposals, notice, vote or projects; the cycle's page until there is one."""
+        page = _STEP_PAGES.get(self.standing.at, "")
+        return _pages(self.place, self, ()).get(page) or self.url
+
 
 def progress(
     place: Place,
@@ -257,6 +263,12 @@ def current_notice(now_at: Progress) -> Notice | None:
 
 
 _GATES = {station_rules.D1: "D1", station_rules.D2: "D2", station_rules.D3: "D3"}
+_STEP_PAGES = dict.fromkeys(_GATES, "notice") | {
+    station_rules.PROPOSE: "proposals",
+    station_rules.DELIBERATE: "proposals",
+    station_rules.RESOLVE: "vote",
+    station_rules.EXECUTE: "projects",
+}
 
 
 def notice_line(shown: Shown, places: dict[int, Place]) -> dict[str, Any]:
