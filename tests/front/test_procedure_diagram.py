@@ -18,6 +18,7 @@ def read_current_step(client):
 def test_the_current_step_links_to_its_page_as_the_batch_advances(inside, clock, founded, client):
     story = Story(inside, clock, founded)
     story.open_cycle()
+    story.ask_for_ideas()
     assert read_current_step(client) == ("提议", "/c/FT-LH/2026/proposals")
     story.advance({"长者饭堂": 60_000})
     story.freeze()
