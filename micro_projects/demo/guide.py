@@ -78,7 +78,7 @@ def _find_journey() -> journey.Journey | None:
     code = (request.view_args or {}).get("code", "")
     cast = casting.find_cast(code) if request.endpoint in _PROPOSAL_PAGES else None
     proposal = proposals.find(code) if cast else None
-    if cast and proposal and proposal.author_id in phases.list_visitor_ids(cast, _get_person_id()):
+    if cast and proposal and proposal in phases.list_own_proposals(cast, _get_person_id()):
         return journey.describe_journey(proposal, now())
     return None
 
@@ -107,14 +107,14 @@ def guide() -> Any:
         return render_template("demo/progress.html", progress=progress)
     db.session.rollback()  # the skip may have ended after this request began to read
     casts, failure = _list_casts(), moving.read_failure(home)
-    own = {cast.code: phases.find_own_proposal(cast, _get_person_id()) for cast in casts}
     skipped = request.args.get("skipped", "") if failure is None else ""
-    if (proposal := own.get(skipped)) and proposal.is_public:
-        return redirect(url_for("proposals.proposal", code=proposal.code), 303)
+    if skipped and (code := request.args.get("proposal")):
+        return redirect(url_for("proposals.proposal", code=code), 303)
+    own = [phases.find_own_proposal(cast, _get_person_id()) for cast in casts]
     return render_template(
         "demo/guide.html",
         stands=[_describe(cast) for cast in casts],
-        journeys=[journey.describe_journey(proposal, now()) for proposal in own.values() if proposal],
+        journeys=[journey.describe_journey(proposal, now()) for proposal in own if proposal],
         failure=failure,
         skipped=skipped,
     )
@@ -199,5 +199,10 @@ def try_it(place: str) -> Any:
 def go_on(place: str) -> Any:
     """Start simulating a demo community's next phase in the background and redirect to its progress."""
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
-    has_begun = moving.begin(app, _get_cast(place).code, _get_person_id())
-    return redirect(url_for("demo.guide", skipped=place if has_begun else None), 303)
+    own = phases.find_own_proposal(_get_cast(place), _get_person_id())
+    followed = (
+        own.code if own and own.is_public and phases.locate_proposal(own, now()).phase != "ended" else None
+    )
+    if not moving.begin(app, place, _get_person_id()):
+        return redirect(url_for("demo.guide"), 303)
+    return redirect(url_for("demo.guide", skipped=place, proposal=followed), 303)

@@ -1,8 +1,8 @@
-"""Fixed scripts that take an untouched cycle from phase to phase. Once visitors have acted, `skipping` does."""
+"""Fixed scripts that take a new cycle to the phase in which the demo starts. `skipping` goes on from there."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 from flask import Flask
 
@@ -10,8 +10,6 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council.sessions import queries as sessions
 from micro_projects.demo import (
-    carrying_out,
-    casting,
     deliberating,
     meeting,
     notice_stops,
@@ -20,47 +18,16 @@ from micro_projects.demo import (
     resolving,
 )
 from micro_projects.demo.casting import EVERY, Cast
-from micro_projects.demo.ideas import LAST_YEAR, THIS_YEAR, Idea
-from micro_projects.demo.ideas_nearby import GUIYUAN_IDEAS, MEILIN_IDEAS, ZHUYUAN_IDEAS
 from micro_projects.demo.positions import Stand
-from micro_projects.demo.stage import Stage
 from micro_projects.demo.year import FIT, Year
-from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.context import now
 
-KNOWN = {idea.title: idea for idea in (*LAST_YEAR, *THIS_YEAR, *GUIYUAN_IDEAS, *MEILIN_IDEAS, *ZHUYUAN_IDEAS)}
-VISITOR = casting.VISITOR
 PATIENCE = 90
 """Maximum days to wait for a stage."""
 
 
-def again(stage: Stage, year: int) -> Year:
-    """Rebuild the demo script object for a community's annual cycle from the database, including proposals made by
-    visitors.
-    """
-    found = Year(stage, year)
-    with stage.app.app_context():
-        cycle = cycles.cycle(stage.cast.code, year)
-        found.codes = {one.code: _idea(one.code) for one in proposals.of_cycle(cycle.id)}
-    return found
-
-
-def _idea(code: str) -> Idea:
-    """Return the demo's scripted details (price, popularity) for a proposal, or minimal ones if a visitor wrote it."""
-    one = proposals.by_code(code)
-    text = proposals.text_of(proposals.version(one.id, one.version))
-    price = max(text.estimate.fen // 100, 1)
-    return KNOWN.get(text.title) or Idea(text.title, "", "", "", "", "works", price, price)
-
-
-def standing(app: Flask, of: Cast, year: int) -> str:
-    """Return the phase that the first batch of a demo community's year has reached."""
-    with app.app_context():
-        return phases.locate_batch(cycles.cycle(of.code, year), now()).phase
-
-
-def _round(app: Flask, of: Cast, year: int) -> str:
+def find_round_code(app: Flask, of: Cast, year: int) -> str:
     """Return the code of the cycle's latest valid round, or of the next round if there is none."""
     with app.app_context():
         every = rounds.of_cycle(cycles.cycle(of.code, year).id)
@@ -122,14 +89,7 @@ def to_council(year: Year) -> None:
     stage.step("P8", "议事会正在表决", f"/sessions/{code}")
 
 
-def to_council_notice(year: Year) -> None:
-    """Demo step: finish the council session and post its notice; if that is already over, open the vote."""
-    _finish_session(year)
-    if not notice_stops.find_pending(year.stage.app, year.code):
-        to_vote(year)
-
-
-def _finish_session(year: Year) -> None:
+def finish_session(year: Year) -> None:
     """Demo step: have the council decide on the remaining proposals, and post the notice (P8, P9)."""
     stage = year.stage
     with stage.app.app_context():
@@ -146,81 +106,18 @@ def _finish_session(year: Year) -> None:
 def to_vote(year: Year) -> None:
     """Demo step: finish the council session, its notice and the ballot conditions, and open the vote (P8–P10)."""
     stage = year.stage
-    _finish_session(year)
+    finish_session(year)
     notice_stops.finish(stage, year.code)
     for code in year.in_state("advanced"):
         deliberating.meet_conditions(stage, code)
-    code = _round(stage.app, stage.cast, year.year)
+    code = find_round_code(stage.app, stage.cast, year.year)
     stage.until(lambda: resolving.state_of(stage, code) == "open", PATIENCE, f"round {code} opens")
     stage.step("P10", "投票开始", f"/rounds/{code}")
-
-
-def to_count(year: Year) -> None:
-    """Demo step: cast the residents' ballots and count the round (P11)."""
-    liked = {code: year.codes[code] for code in year.in_state("on_ballot")}
-    resolving.vote(year.stage, _round(year.stage.app, year.stage.cast, year.year), liked, voters=40)
-
-
-def to_result_notice(year: Year) -> None:
-    """Demo step: adopt the vote's result and post its notice (P12, P13)."""
-    session = meeting.hold(year.stage, year.place, lambda text: (15, 0, 1))
-    year.stage.step("P12", "议事会采纳投票结果", f"/sessions/{session}")
-    notice_stops.post(year.stage, f"{year.code}-D3")
-
-
-def to_approval(year: Year) -> None:
-    """Demo step: adopt, publish and approve the vote's result (P12–P14)."""
-    if standing(year.stage.app, year.stage.cast, year.year) == "counted":
-        to_result_notice(year)
-    notice_stops.finish(year.stage, year.code)
-    for number, code in enumerate(year.in_state("selected"), 7):
-        resolving.approve(year.stage, code, number)
-
-
-def to_building(year: Year) -> None:
-    """Demo step: take the approved projects to the start of construction (X1–X5)."""
-    carrying_out.build(year.stage, year.in_state("approved"))
-
-
-def to_use(year: Year) -> None:
-    """Demo step: complete, accept and settle the approved projects (X5–X9)."""
-    carrying_out.hand_over(year.stage, year.in_state("approved"))
-
-
-def to_end(year: Year) -> None:
-    """Demo step: evaluate the projects and end the cycle (X10, C3)."""
-    lessons = {code: idea.lesson for code, idea in year.codes.items()}
-    carrying_out.look_back(year.stage, year.in_state("approved"), lessons, year.year)
-
-
-NEXT: dict[str, Callable[[Year], None] | None] = {
-    "proposing": to_proposals_notice,
-    "proposals_notice": to_talks,
-    "talking": to_council,
-    "council": to_council_notice,
-    "council_notice": to_vote,
-    "voting": to_count,
-    "counted": to_result_notice,
-    "result_notice": to_approval,
-    "decided": to_building,
-    "building": to_use,
-    "in_use": to_end,
-    "evaluating": to_end,
-    "ended": None,
-}
-"""The stages in order, each with the function that advances to the next."""
 
 
 def cast(place: str) -> Cast:
     """Return the details (name, address, login prefix) of the demo community with this code."""
     return next(one for one in EVERY if one.code == place)
-
-
-def go_on(stage: Stage) -> None:
-    """Demo step: advance the community to its next phase, if there is one."""
-    from micro_projects.demo.skipping.runner import skip_phase  # it imports this module
-
-    skip_phase(stage)
 
 
 def survey(app: Flask) -> Iterator[Stand]:

@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from micro_projects.demo import batches, english, pictures, snapshot, stations
+from micro_projects.demo import batches, english, known_ideas, pictures, snapshot
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.showcase_ideas import IN_DELIVERY, ON_BALLOT
 from micro_projects.demo.visitor import Visitor
 
-IDEAS = (*stations.KNOWN.values(), *batches.SECOND_BATCH, *batches.WAITING, *IN_DELIVERY, *ON_BALLOT)
+IDEAS = (*known_ideas.KNOWN.values(), *batches.SECOND_BATCH, *batches.WAITING, *IN_DELIVERY, *ON_BALLOT)
 
 
 def test_every_idea_has_its_english_and_a_scene():

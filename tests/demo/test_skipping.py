@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from datetime import datetime
 
 import pytest
 from flask import Flask
@@ -10,13 +11,14 @@ from flask import Flask
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.actions import hash_password
 from micro_projects.deliberation.discussion.opinions import queries as opinions
-from micro_projects.demo import moving, positions
+from micro_projects.demo import filling, moving, positions
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.visitor import Page, Visitor
 from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.money import Money
 from micro_projects.ops import doctor
 from micro_projects.proposals.proposal import queries as proposals
+from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.slow
@@ -129,6 +131,7 @@ def test_a_supervising_visitor_who_holds_a_payment_and_falls_silent_does_not_sto
         assert [str(problem) for problem in doctor.examine(app)] == []
 
 
+@pytest.mark.logs_errors
 def test_a_failed_skip_says_why_blocks_no_other_community_and_can_be_resumed(app: Flask, skip: Skip) -> None:
     def set_password(password: str) -> None:
         with app.app_context(), begin_write():
@@ -143,6 +146,16 @@ def test_a_failed_skip_says_why_blocks_no_other_community_and_can_be_resumed(app
     assert "竹园社区进入了下一阶段" in skip("FT-ZY", may_fail=True).text
     set_password(app.extensions["settings"].demo_password)
     assert "梅林社区进入了下一阶段：正在公示商议结果" in skip("FT-ML", may_fail=True).text
+
+
+def test_a_proposal_made_after_the_budget_year_gets_a_new_year(
+    app: Flask, visitor: Visitor, skip: Skip
+) -> None:
+    filling.skip_to(app, datetime.fromisoformat("2027-01-04T09:00+08:00"))
+    tick(app)
+    visitor.submit("/demo", "/demo/FT-ZY/try")
+    propose(visitor, "/c/FT-ZY/2026/proposals/new", "修鱼池")
+    assert skip("FT-ZY").path == "/proposals/FT-ZY-2027-001"
 
 
 def test_a_skip_that_the_server_interrupted_is_reported(app: Flask, visitor: Visitor) -> None:

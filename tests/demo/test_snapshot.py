@@ -13,7 +13,8 @@ from flask import Flask
 
 from micro_projects.app import TICK_MARK, create_app
 from micro_projects.cli.main import cli
-from micro_projects.demo import batches, carrying_out, filling, guide, positions, stations
+from micro_projects.compat.legacy import demo_stations
+from micro_projects.demo import batches, carrying_out, filling, guide, phases, positions
 from micro_projects.demo.casting import GUIYUAN, LIANHUA, MEILIN
 from micro_projects.demo.stage import Stage
 from micro_projects.disclosure.periods import uptime_actions
@@ -61,10 +62,12 @@ def test_every_community_has_something_to_do(app: Flask) -> None:
         )
         assert inside.status_code == 200
         assert inside.request.path == stand.url
-    assert list(stations.NEXT) == list(guide.STATIONS), "every station is said in words"
-    assert stations.standing(app, LIANHUA, 2025) == "ended"
+    assert list(phases.PHASES) == list(demo_stations.NEXT) == list(guide.STATIONS), (
+        "every station is said in words"
+    )
+    assert demo_stations.standing(app, LIANHUA, 2025) == "ended"
     stage = Stage(app, app.extensions["clock"], lambda: filling.browser(app), "", lambda line: None)
-    work = carrying_out.recalled(stage, stations.again(stage, 2025).in_state("approved")[0])
+    work = carrying_out.recalled(stage, demo_stations.again(stage, 2025).in_state("approved")[0])
     assert work.contract == work.advance + work.parts[0] + work.parts[1]
     assert work.payments
 

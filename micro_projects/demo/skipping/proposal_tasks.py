@@ -15,9 +15,9 @@ from micro_projects.deliberation.discussion.questions import queries as question
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
 from micro_projects.demo import deliberating, funding, proposing, resolving
 from micro_projects.demo.ideas import Idea
+from micro_projects.demo.known_ideas import KNOWN
 from micro_projects.demo.skipping.tasks import LAST_DAYS, Community, Task
 from micro_projects.demo.stage import Stage
-from micro_projects.demo.stations import KNOWN
 from micro_projects.demo.year import FIT, Year
 from micro_projects.extensions import db
 from micro_projects.proposals import late, told_queries
